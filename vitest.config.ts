@@ -63,7 +63,6 @@ export default defineConfig({
           maxWorkers: 1,
           // Lab clusters run at the same time and can hold the CPUs for a while.
           testTimeout: 300_000,
-          retry: 1,
           sequence: { groupOrder: 2 },
         },
       },
@@ -86,9 +85,6 @@ export default defineConfig({
           include: labFiles,
           maxWorkers: isListing ? 1 : 2,
           testTimeout: 300_000,
-          // Elections depend on the cluster's own timers, and the clusters share the CPUs. The summary names every scenario that needed its
-          // second attempt, and more than a few fail the run.
-          retry: 1,
           sequence: { groupOrder: 3 },
           ...(isListing
             ? { isolate: false }

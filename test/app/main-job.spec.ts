@@ -164,11 +164,8 @@ test("a timeline event links to its log lines", detail, async () => {
   const { page } = world();
   await allEvents(page);
   const name = "Show the log at the time of this event: No server accepts writes. Down: keel-1.";
-  // A click is lost if a card above the list arrives while the mouse button is down.
-  await expect(async () => {
-    await page.getByRole("button", { name }).click();
-    await expect(page.getByRole("tab", { name: "Logs", selected: true })).toBeVisible({ timeout: 5_000 });
-  }).toPass({ timeout: 30_000 });
+  await page.getByRole("button", { name }).click();
+  await expect(page.getByRole("tab", { name: "Logs", selected: true })).toBeVisible();
   await expect(page.getByRole("log")).toBeVisible();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
   await saveScreenshot(page, "10-log-lines");

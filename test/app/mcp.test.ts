@@ -33,7 +33,7 @@ function readResult({ isError, content: [{ text }] }) {
   return isError ? `ERROR ${text}` : JSON.parse(text).untrustedData.join("\n");
 }
 
-describe.skipIf(describeMissingPrerequisite() !== null)("evenkeel mcp", { retry: 0 }, () => {
+describe.skipIf(describeMissingPrerequisite() !== null)("evenkeel mcp", () => {
   let lab, evenkeel;
   const readRecords = () =>
     ["journal.log", "changes.log"].map((name) => readFileSync(join(evenkeel.directory, name), { flag: "a+" }));

@@ -62,7 +62,7 @@ it("every request and event differs from the previous release only in ways that 
 describe.skipIf(describeMissingPrerequisite() !== null).each([
   { client: "new", server: "old", advice: "attach/upgrade-server", adviceText: /Upgrade Evenkeel there/ },
   { client: "old", server: "new", advice: "attach/upgrade-client", adviceText: /Upgrade it on this computer/ },
-])("the $client client of the $server watch", { retry: 0 }, ({ client, server, advice, adviceText }) => {
+])("the $client client of the $server watch", ({ client, server, advice, adviceText }) => {
   let lab, watch, clusterId;
   const listIncidents = async () => (await watch.ask("incidents:list", { clusterId, fromMs: 0 })).incidents;
 

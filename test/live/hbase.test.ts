@@ -44,15 +44,6 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     return [...new Set(bean.match(/(?<=_region_)[\da-f]+/g))].sort();
   };
 
-  async function replaceLab() {
-    await app.close();
-    await lab.stop();
-    lab = await startLab("hbase");
-    app = openLabConsole(lab.sshConfigPath);
-    await app.findAndKeep("hb3", "hbase");
-    await app.until(({ tolerances }) => tolerances.every(({ tolerates }) => tolerates === 1));
-  }
-
   beforeAll(async () => {
     lab = await startLab("hbase");
     app = openLabConsole(lab.sshConfigPath);
@@ -85,9 +76,7 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     await record("healthy", "No fault; polled twice.");
   });
 
-  it("live: hbase / failover: the backup Master takes over, and the old one returns as a backup", async ({ task }) => {
-    // A takeover that hangs leaves a run open and no Master, so the second attempt needs another cluster.
-    if (task.result?.retryCount) await replaceLab();
+  it("live: hbase / failover: the backup Master takes over, and the old one returns as a backup", async () => {
     await recover("failover", "hb1:master", "R2", 240_000);
     expect(await lab.run("hb1", "curl -s hb2:16010/api/v1/admin/cluster_metrics")).toMatch(
       /"master_name":\{"server_name":"hb2,.*"backup_master_names":\[\{"server_name":"hb1,/,

@@ -81,12 +81,24 @@ export interface Lab {
 
 /**
  * Starts the named clusters, each on its own hosts in a shared network, and waits until their own tools report them
- * healthy.
+ * healthy. If they do not come up, it says so and starts them once more: nothing has been tested by then.
  */
-export async function startLab(
-  clusters: string | readonly (string | ClusterRecipe)[],
-  options: LabOptions = {},
-): Promise<Lab> {
+export async function startLab(clusters: LabClusters, options: LabOptions = {}): Promise<Lab> {
+  try {
+    return await startLabOnce(clusters, options);
+  } catch (error) {
+    if (!(error instanceof LabStartError)) throw error;
+    console.log(`lab started again: ${error.message.slice(0, 2_000).replaceAll("\n", "\n  ")}`);
+    return startLabOnce(clusters, options);
+  }
+}
+
+type LabClusters = string | readonly (string | ClusterRecipe)[];
+
+/** The hosts did not boot, or their clusters did not become healthy. */
+class LabStartError extends Error {}
+
+async function startLabOnce(clusters: LabClusters, options: LabOptions): Promise<Lab> {
   const recipes = [clusters]
     .flat()
     .map((one) => (typeof one === "string" ? scaleRecipe(getClusterRecipe(one), options.hostCount) : one));
@@ -141,7 +153,7 @@ export async function startLab(
     );
   } catch (error) {
     await lab.stop();
-    throw error;
+    throw new LabStartError(`${record.clusters.join(", ")} did not start: ${String(error)}`, { cause: error });
   }
   if (options.stays === true) {
     writeLabRecord({ ...record, stays: true });

@@ -5,8 +5,8 @@ import type { FinishedTest } from "./tiers/results";
 import { joinTitles } from "./tiers/scenario";
 
 /**
- * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped, failed or passed
- * only on retry, with its error message.
+ * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped or failed, with its
+ * error message.
  */
 export class SummaryLineReporter implements Reporter {
   private filter: RegExp | undefined;
@@ -25,8 +25,7 @@ export class SummaryLineReporter implements Reporter {
 
   onTestModuleEnd(module: TestModule): void {
     const logs = getLogDirectory(module.moduleId);
-    const hasRetried = [...module.children.allTests()].some((test) => test.diagnostic()?.flaky === true);
-    if (module.ok() && !hasRetried) rmSync(logs, { recursive: true, force: true });
+    if (module.ok()) rmSync(logs, { recursive: true, force: true });
     else if (existsSync(logs)) console.log(`server logs: ${logs}`);
   }
 
@@ -51,9 +50,6 @@ export class SummaryLineReporter implements Reporter {
         finished.push({ title: test.name, state, seconds: (test.diagnostic()?.duration ?? 0) / 1000 });
         if (state === "skipped") console.log(`skipped: ${test.fullName}`);
         if (state === "failed") console.log(`failed: ${test.fullName}${quoteError(test)}`);
-        if (state === "passed" && test.diagnostic()?.flaky === true) {
-          console.log(`passed at the second attempt: ${test.fullName}${quoteError(test)}`);
-        }
       }
     }
     const report = process.env.EVENKEEL_TEST_REPORT;

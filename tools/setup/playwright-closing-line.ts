@@ -6,7 +6,6 @@ class PlaywrightSummaryReporter implements Reporter {
   private readonly failed: string[] = [];
 
   onTestEnd(test: TestCase, result: TestResult): void {
-    if (result.retry < test.retries && result.status !== "passed") return;
     if (result.status === "skipped") {
       this.counts.skipped += 1;
       console.log(`skipped: ${test.title}`);

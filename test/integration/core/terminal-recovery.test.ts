@@ -16,7 +16,7 @@ const missing = process.env.CI === "true" ? null : describeMissingPrerequisite()
 const patiently = { timeout: 120_000, interval: 100 };
 
 // Each test continues with the cluster state left by the previous test, so tests cannot be retried individually.
-describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}`, { retry: 0 }, () => {
+describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}`, () => {
   let lab: EmbeddedCluster;
   let data: string;
   const children: ChildProcess[] = [];

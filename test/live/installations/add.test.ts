@@ -59,7 +59,7 @@ async function expectPasswordAdvice(service: string, user: string, added: RegExp
   expect([code, lines[0]]).toEqual([0, expect.stringMatching(added)]);
 }
 
-describe.skipIf(checkLabRequirements(mysqlSiteRecipe) !== null)("add", { timeout: 300_000, retry: 0 }, () => {
+describe.skipIf(checkLabRequirements(mysqlSiteRecipe) !== null)("add", { timeout: 300_000 }, () => {
   beforeAll(async () => {
     site = await startSite(undefined, mysqlSiteRecipe);
     await site.addLogin("guest");

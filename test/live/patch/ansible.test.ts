@@ -36,7 +36,7 @@ async function runPlaybook({ lab, evenkeel }, hosts) {
 
 it.skipIf(whyNot !== null)(
   "hosts are taken out and returned, again and by Ansible",
-  { timeout: 1_200_000, retry: 0 },
+  { timeout: 1_200_000 },
   async () => {
     const night = await openNight(["postgresql"], [refereeTargets.postgresql]);
     const { lab, run, onAll, clients } = night;

@@ -5,7 +5,7 @@ import { expectRefereeToAgree, openNight } from "./night";
 
 it.skipIf(checkLabRequirements("elasticsearch") !== null)(
   "one approval reboots the hosts of Elasticsearch under a writing client",
-  { timeout: 1_200_000, retry: 0 },
+  { timeout: 1_200_000 },
   async () => {
     const night = await openNight(["elasticsearch"], [refereeTargets.elasticsearch]);
     expect.soft((await night.run("patch", "es1", "es2", "es3", "--reboot", "--yes")).code).toBe(0);

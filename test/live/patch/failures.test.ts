@@ -10,7 +10,7 @@ const units = "systemctl is-active postgresql@15-main redis-server redis-sentine
 
 it.skipIf(checkLabRequirements("postgresql-sentinel") !== null)(
   "a patch stops safely and continues after a question, a lost host, a dead neighbour and its own crash",
-  { timeout: 1_800_000, retry: 0 },
+  { timeout: 1_800_000 },
   async () => {
     const night = await openNight(["postgresql-sentinel"], sharedTargets);
     const { lab, evenkeel, run, ask, onAll, keptOff } = night;

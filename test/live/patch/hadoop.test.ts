@@ -11,7 +11,7 @@ const createInput =
 
 it.skipIf(checkLabRequirements("hadoop") !== null)(
   "one approval patches and reboots the hosts of ZooKeeper, HDFS and YARN under a writing client",
-  { timeout: 3_600_000, retry: 0 },
+  { timeout: 3_600_000 },
   async () => {
     const prepare = (lab) => waitForOutput(lab.run, "n1", createInput, /^201$/);
     const night = await openNight(["hadoop"], [{ ...refereeTargets.hdfs, hosts, prepare }]);

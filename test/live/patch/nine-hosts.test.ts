@@ -10,7 +10,7 @@ const install = (age) => `rm -f /usr/sbin/policy-rc.d; dpkg -i /opt/packages/${a
 
 it.skipIf(checkLabRequirements(...recipes) !== null)(
   "one approval upgrades and reboots nine hosts of four clusters under writing clients",
-  { timeout: 1_800_000, retry: 0 },
+  { timeout: 1_800_000 },
   async () => {
     const targets = [...sharedTargets, refereeTargets.mariadb, refereeTargets["kafka-combined"]];
     const night = await openNight(recipes, targets, (lab) =>

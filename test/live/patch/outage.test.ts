@@ -5,7 +5,7 @@ import { expectRefereeToAgree, openNight } from "./night";
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "a patch pauses at its last start, and then takes an accepted outage without a page",
-  { timeout: 900_000, retry: 0 },
+  { timeout: 900_000 },
   async () => {
     const night = await openNight(["postgresql"], [refereeTargets.postgresql]);
     const { lab, run, ask, onAll } = night;

@@ -7,7 +7,7 @@ const command = "touch /root/begun; until test -e /root/go; do sleep 1; done";
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "a patch sees what else a host runs, gives way to a recovery, and can be abandoned",
-  { timeout: 600_000, retry: 0 },
+  { timeout: 600_000 },
   async () => {
     const night = await openNight(["postgresql"], [refereeTargets.postgresql]);
     const { lab, run, ask, onAll } = night;

@@ -4,7 +4,7 @@ import { openNight, patient } from "./night";
 
 it.skipIf(checkLabRequirements("patroni") !== null)(
   "the host of Patroni's leader and an etcd member is taken out and returned",
-  { timeout: 900_000, retry: 0 },
+  { timeout: 900_000 },
   async () => {
     const night = await openNight(["patroni"], []);
     const { lab, run, onAll } = night;
@@ -23,7 +23,7 @@ it.skipIf(checkLabRequirements("patroni") !== null)(
 
 it.skipIf(checkLabRequirements("patroni") !== null)(
   "a delayed standby holds up neither its own restart nor a switchover",
-  { timeout: 600_000, retry: 0 },
+  { timeout: 600_000 },
   async () => {
     const night = await openNight(["patroni"], []);
     const { lab, run, onAll } = night;

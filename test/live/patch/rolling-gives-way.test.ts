@@ -9,7 +9,7 @@ const command = "touch /root/begun; until test -e /root/go; do sleep 1; done; to
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "without watch, a rolling restart gives way to a failover from another terminal",
-  { timeout: 400_000, retry: 0 },
+  { timeout: 400_000 },
   async () => {
     const lab = await startLab(["postgresql"]);
     const evenkeel = createInstallation(lab.sshConfigPath);
@@ -53,7 +53,7 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "a rolling restart is paused, continued and reported by the ID of its operation",
-  { timeout: 400_000, retry: 0 },
+  { timeout: 400_000 },
   async () => {
     const { lab, run, ask } = await openNight(["postgresql"], []);
     const [{ name }] = (await ask("list")).clusters;

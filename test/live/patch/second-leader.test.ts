@@ -7,7 +7,7 @@ const readBootId = "cat /proc/sys/kernel/random/boot_id";
 
 it.skipIf(checkLabRequirements("postgresql-sentinel") !== null)(
   "a command that changes a replica's saved role leaves no second leader",
-  { timeout: 900_000, retry: 0 },
+  { timeout: 900_000 },
   async () => {
     const { lab, run, evenkeel } = await openNight(["postgresql-sentinel"], []);
     const onHost = async (script) => (await lab.run("p3", script)).trim();
@@ -33,7 +33,7 @@ it.skipIf(checkLabRequirements("postgresql-sentinel") !== null)(
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "a replica that boots as a primary because its disk is missing is stopped, and the patch names the mount",
-  { timeout: 600_000, retry: 0 },
+  { timeout: 600_000 },
   async () => {
     const { lab, run } = await openNight(["postgresql"], []);
     const unit = `[Unit]
@@ -55,7 +55,7 @@ WantedBy=sysinit.target`;
 
 it.skipIf(checkLabRequirements("mariadb") !== null)(
   "a MariaDB replica stays stopped if the command has removed its read_only, but not if it never had one",
-  { timeout: 900_000, retry: 0 },
+  { timeout: 900_000 },
   async () => {
     const { lab, run } = await openNight(["mariadb"], []);
     const edit = (script) => `sed -i '${script}' $(grep -rl 'read_only = ON' /etc/mysql)`;

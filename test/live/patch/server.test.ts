@@ -7,7 +7,7 @@ import { keepPowered, patient } from "./night";
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "a team's server goes on patching after its client has ended, and does not reboot its own host",
-  { timeout: 900_000, retry: 0 },
+  { timeout: 900_000 },
   async () => {
     const lab = await startLab("postgresql");
     const laptop = createInstallation(lab.sshConfigPath);

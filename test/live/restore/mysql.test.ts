@@ -3,7 +3,7 @@ import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { buildDamageScript, listRemains, queryCopy, summarize, useCluster } from "./support";
 
 const why = checkLabRequirements("mariadb", "mysql");
-const options = { timeout: 300_000, retry: 0 };
+const options = { timeout: 300_000 };
 const checksum = (table) => `-Ne 'checksum table lab.${table}'`;
 const fill = (table) =>
   `create table ${table} (n int primary key, v text); insert into ${table} with recursive s (n) as (select 1 union all select n + 1 from s where n < 150) select a.n * 1000 + b.n, rand() from s a, s b;`;

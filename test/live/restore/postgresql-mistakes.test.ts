@@ -5,7 +5,7 @@ import { queryCopy, runAsPostgres, summarize, useCluster } from "./support";
 const why = checkLabRequirements("postgresql-backups");
 const count = (table) => `-Atc 'select count(*) from ${table}'`;
 
-describe.skipIf(why !== null)(`Mistakes in PostgreSQL ${why ?? ""}`, { timeout: 300_000, retry: 0 }, () => {
+describe.skipIf(why !== null)(`Mistakes in PostgreSQL ${why ?? ""}`, { timeout: 300_000 }, () => {
   const site = useCluster("postgresql-backups", "postgresql");
   const run = (script) => runAsPostgres(site, script);
   const sql = (statements) => run(`psql -qAt -v ON_ERROR_STOP=1 <<'SQL'\n${statements}\nSQL`);

@@ -33,7 +33,7 @@ const readProduction = `psql -Atc 'table beat' -c 'table spaced' -c 'select pg_p
  -c "select slot_name, active, restart_lsn from pg_replication_slots where slot_name = 'idle'"
 find . -printf '%p %s %T@\\n' | sort | md5sum; find ~/space | sort`;
 
-describe.skipIf(why !== null)(`A copy beside PostgreSQL ${why ?? ""}`, { timeout: 300_000, retry: 0 }, () => {
+describe.skipIf(why !== null)(`A copy beside PostgreSQL ${why ?? ""}`, { timeout: 300_000 }, () => {
   const site = useCluster("postgresql-backups", "postgresql");
   const run = (script, host) => runAsPostgres(site, script, host);
   const onPrimary = { node: "p1", source: "wal-archive" };

@@ -6,7 +6,7 @@ const why = checkLabRequirements("postgresql-backups");
 const physical = ["pgbackrest", "barman", "wal-archive"];
 const checksum = (table) => `-Atc 'select count(*), sum(hashtext(t::text)) from ${table} t'`;
 
-describe.skipIf(why !== null)(`Restores of PostgreSQL ${why ?? ""}`, { timeout: 300_000, retry: 0 }, () => {
+describe.skipIf(why !== null)(`Restores of PostgreSQL ${why ?? ""}`, { timeout: 300_000 }, () => {
   const site = useCluster("postgresql-backups", "postgresql");
   const run = (script, host) => runAsPostgres(site, script, host);
   const [inDump, justBefore] = [{}, {}];

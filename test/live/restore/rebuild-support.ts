@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 
-export const options = { timeout: 400_000, retry: 0 };
+export const options = { timeout: 400_000 };
 
 export function listRefusals(response) {
   return response.state === "refused" ? response.objections.map(({ code }) => code) : [];

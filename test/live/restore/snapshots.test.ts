@@ -3,7 +3,7 @@ import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { buildDamageScript, listRemains, summarize, useCluster } from "./support";
 
 const why = checkLabRequirements("etcd", "redis-replication");
-const options = { timeout: 400_000, retry: 0 };
+const options = { timeout: 400_000 };
 
 describe.skipIf(why !== null)(`Restore tests of etcd ${why ?? ""}`, options, () => {
   const site = useCluster("etcd", "etcd");

@@ -11,7 +11,7 @@ const whyNot = checkLabRequirements("redis-replication");
 
 it.skipIf(whyNot !== null)(
   "a file adds only whole clusters on hosts whose keys it names",
-  { timeout: 600_000, retry: 0 },
+  { timeout: 600_000 },
   async () => {
     const lab = await startLab("redis-replication");
     onTestFinished(() => lab.stop());

@@ -77,7 +77,7 @@ async function runPlaybook(lab, directory) {
 
 it.skipIf(whyNot !== null)(
   "a playbook sets up the service, and it moves to another host",
-  { timeout: 1_500_000, retry: 0 },
+  { timeout: 1_500_000 },
   async () => {
     const lab = await startLab(["postgresql", "redis-replication", "etcd", "monitoring"], { extraDataMb: 1024 });
     onTestFinished(() => lab.stop());

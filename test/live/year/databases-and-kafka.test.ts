@@ -122,7 +122,7 @@ describe.skipIf(whyNot !== null)(`a year of changes ${whyNot ?? ""}`, () => {
     await lab?.stop();
   });
 
-  it("recovers a crash after each change", { timeout: 1_800_000, retry: 0 }, async () => {
+  it("recovers a crash after each change", { timeout: 1_800_000 }, async () => {
     const receiver = await startReceiver();
     writeFileSync(`${evenkeel.directory}/url`, receiver.url);
     await evenkeel.run("alerts", "add", "ops", "webhook", "--url", `file:${evenkeel.directory}/url`);

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { findLabFiles, findLabSpecs } from "../../../tools/setup/test-files";
 import { addOutcomes, evaluateStage, failSkipped, limitRetries } from "../../../tools/setup/tiers/outcome";
@@ -52,9 +53,19 @@ describe("a stage", () => {
   });
 });
 
-it("a run fails if seven tests pass only on retry, even in different files", () => {
-  const retried = evaluateStage(unitStage, 0, "passed at the second attempt: a\n1 passed, 0 failed, 0 skipped");
-  expect([6, 7].map((length) => limitRetries(addOutcomes(Array.from({ length }, () => retried))).failed)).toEqual([
+it("a run fails if four labs had to be started again, even in different files", () => {
+  const retried = evaluateStage(unitStage, 0, "lab started again: a\n1 passed, 0 failed, 0 skipped");
+  expect([3, 4].map((length) => limitRetries(addOutcomes(Array.from({ length }, () => retried))).failed)).toEqual([
     0, 1,
   ]);
+});
+
+it("no test is retried, because a fault that strikes every other time would pass", () => {
+  const files = ["vitest.config.ts", "playwright.config.ts"].concat(
+    readdirSync("test", { recursive: true })
+      .filter((path) => /^(app|integration|live|windows)\b.*\.ts$/.test(path))
+      .map((path) => `test/${path}`),
+  );
+  expect(files.length).toBeGreaterThan(200);
+  expect(files.filter((path) => /\bretr(y|ies): \d/.test(readFileSync(path, "utf8")))).toEqual([]);
 });

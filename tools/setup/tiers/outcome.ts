@@ -5,14 +5,14 @@ export interface TestOutcome {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** Lines repeated above the summary line: failures, and tests that passed only on retry. */
+  /** Lines repeated above the summary line: failures, and labs that had to be started twice. */
   readonly notes: readonly string[];
 }
 
 const empty: TestOutcome = { passed: 0, failed: 0, skipped: 0, notes: [] };
 
 /** Matches a reporter's line about one test, along with the indented error below it. */
-const notePattern = /^(?:failed|skipped|server logs|passed at the second attempt): .*(?:\n {2}.*)*/gm;
+const notePattern = /^(?:failed|skipped|server logs|lab started again): .*(?:\n {2}.*)*/gm;
 
 export function evaluateStage(stage: TestStage, exitCode: number | null, output: string): TestOutcome {
   const crash = `${getStageId(stage)} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;
@@ -57,11 +57,11 @@ export function failSkipped(outcome: TestOutcome): TestOutcome {
   return { ...outcome, failed: outcome.failed + outcome.skipped, skipped: 0 };
 }
 
-/** More tests than this that pass only on retry indicate a bug in the product or its tests. */
-const maxRetriedTests = 6;
+/** More labs than this that fail to start indicate a bug in a recipe. No test is ever retried. */
+const maxRestartedLabs = 3;
 
 export function limitRetries(outcome: TestOutcome): TestOutcome {
-  const count = outcome.notes.filter((note) => note.startsWith("passed at the second attempt")).length;
-  if (count <= maxRetriedTests) return outcome;
-  return addOutcomes([outcome, evaluateCheck([`${count} tests needed a second attempt, and ${maxRetriedTests} may`])]);
+  const count = outcome.notes.filter((note) => note.startsWith("lab started again")).length;
+  if (count <= maxRestartedLabs) return outcome;
+  return addOutcomes([outcome, evaluateCheck([`${count} labs had to be started again, and ${maxRestartedLabs} may`])]);
 }
