@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { _electron, chromium, type ElectronApplication, type Page } from "@playwright/test";
+import { watchPageErrors } from "../../tools/gallery/page-errors";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 export interface LaunchedApp {
@@ -14,13 +15,15 @@ interface LaunchOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** A module that runs in the Electron main process before the app does. */
   readonly preload?: string;
+  /** Set by a test that makes the page break its own security policy, which Chromium logs. */
+  readonly provokesErrors?: true;
 }
 
 /** Starts the built app with the test's own user data directory and ssh_config. */
 export async function launchApp(
   userDataDirectory: string,
   sshConfigPath: string,
-  { args = [], env = {}, preload }: LaunchOptions = {},
+  { args = [], env = {}, preload, provokesErrors }: LaunchOptions = {},
 ): Promise<LaunchedApp> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
@@ -33,7 +36,19 @@ export async function launchApp(
     },
   });
   const page = await app.firstWindow();
+  if (provokesErrors) return { app, page };
+  failOnErrors(page);
+  app.on("window", failOnErrors);
   return { app, page };
+}
+
+/** An uncaught error fails the test that is running, in Playwright as in Vitest. */
+function failOnErrors(page: Page): void {
+  watchPageErrors(page, (error) =>
+    setImmediate(() => {
+      throw error;
+    }),
+  );
 }
 
 /** An app that was started as a normal process and is controlled through its debugging port. */
@@ -61,8 +76,10 @@ export async function attachToApp(child: ChildProcess): Promise<AttachedApp> {
   const browser = await chromium.connectOverCDP(address, { noDefaults: true });
   const [context] = browser.contexts();
   if (context === undefined) throw new Error("the app has no window");
+  const page = context.pages()[0] ?? (await context.waitForEvent("page"));
+  failOnErrors(page);
   return {
-    page: context.pages()[0] ?? (await context.waitForEvent("page")),
+    page,
     said: () => text,
     stop: async () => {
       await browser.close();

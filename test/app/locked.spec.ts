@@ -37,7 +37,7 @@ test.beforeAll(async () => {
   };
   writeFileSync(join(directory, "inventory.json"), JSON.stringify([cluster]));
   writeFileSync(join(directory, "ssh_config"), "");
-  launched = await launchApp(directory, join(directory, "ssh_config"));
+  launched = await launchApp(directory, join(directory, "ssh_config"), { provokesErrors: true });
   await expect(launched.page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
 });
 

@@ -139,42 +139,45 @@ export async function measureCpuMs(session: CDPSession, work: () => Promise<unkn
  * time of the page's main thread, which other processes hardly affect. Frame rates need an idle machine.
  */
 export async function benchClusterTabs(label: string, assessment: Assessment, times: number): Promise<void> {
-  await withGallery(async (page, address) => {
-    const { clusterId } = assessment;
-    await page.setViewportSize({ width: 1280, height: 800 });
-    const frameOptions = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
-    await page.goto(buildFrameUrl(address, frameOptions, { kind: "cluster", clusterId, page: "overview" }));
-    await page.getByRole("tab", { name: "Balance" }).waitFor();
-    const session = await page.context().newCDPSession(page);
-    await session.send("Performance.enable", { timeDomain: "threadTicks" });
-    await prepareReading(page, varyReading(assessment, 0));
-    await deliverReading(page);
-    await page
-      .getByText(new RegExp(`${assessment.members.length} (servers|processes)`))
-      .first()
-      .waitFor();
-    const openMs = new Map(tabs.map((name) => [name, [] as number[]]));
-    // The first round loads the code of each tab and is not counted.
-    for (let round = 0; round <= times; round += 1)
-      for (const name of tabs) {
-        const spentMs = await measureCpuMs(session, () => openTab(page, name));
-        if (round > 0) openMs.get(name)?.push(spentMs);
-      }
-    console.log(
-      `\nThe tabs of ${label}, medians of ${times}. Targets: open 200 ms, reading 16 ms, no line redrawn, 60 frames a second.`,
-    );
-    for (const name of tabs) {
-      await openTab(page, name);
-      const readingMs: number[] = [];
-      let redraws = 0;
-      for (let turn = 1; turn <= times; turn += 1) {
-        await prepareReading(page, varyReading(assessment, turn));
-        readingMs.push(await measureCpuMs(session, async () => void (redraws += await deliverReading(page))));
-      }
-      const lineCount = await page.locator(historyLines).count();
+  await withGallery(
+    async (page, address) => {
+      const { clusterId } = assessment;
+      await page.setViewportSize({ width: 1280, height: 800 });
+      const frameOptions = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
+      await page.goto(buildFrameUrl(address, frameOptions, { kind: "cluster", clusterId, page: "overview" }));
+      await page.getByRole("tab", { name: "Balance" }).waitFor();
+      const session = await page.context().newCDPSession(page);
+      await session.send("Performance.enable", { timeDomain: "threadTicks" });
+      await prepareReading(page, varyReading(assessment, 0));
+      await deliverReading(page);
+      await page
+        .getByText(new RegExp(`${assessment.members.length} (servers|processes)`))
+        .first()
+        .waitFor();
+      const openMs = new Map(tabs.map((name) => [name, [] as number[]]));
+      // The first round loads the code of each tab and is not counted.
+      for (let round = 0; round <= times; round += 1)
+        for (const name of tabs) {
+          const spentMs = await measureCpuMs(session, () => openTab(page, name));
+          if (round > 0) openMs.get(name)?.push(spentMs);
+        }
       console.log(
-        `  ${name}: opens in ${computeMedian(openMs.get(name) ?? []).toFixed(0)} ms; a reading takes ${computeMedian(readingMs).toFixed(1)} ms and redraws ${redraws} of ${lineCount} history lines; ${await measureScrolling(page)}`,
+        `\nThe tabs of ${label}, medians of ${times}. Targets: open 200 ms, reading 16 ms, no line redrawn, 60 frames a second.`,
       );
-    }
-  }, "real");
+      for (const name of tabs) {
+        await openTab(page, name);
+        const readingMs: number[] = [];
+        let redraws = 0;
+        for (let turn = 1; turn <= times; turn += 1) {
+          await prepareReading(page, varyReading(assessment, turn));
+          readingMs.push(await measureCpuMs(session, async () => void (redraws += await deliverReading(page))));
+        }
+        const lineCount = await page.locator(historyLines).count();
+        console.log(
+          `  ${name}: opens in ${computeMedian(openMs.get(name) ?? []).toFixed(0)} ms; a reading takes ${computeMedian(readingMs).toFixed(1)} ms and redraws ${redraws} of ${lineCount} history lines; ${await measureScrolling(page)}`,
+        );
+      }
+    },
+    { clock: "real" },
+  );
 }

@@ -93,26 +93,29 @@ export async function benchJobs(times: number): Promise<void> {
 
 async function measureTab(overview: JobsOverview, times: number): Promise<readonly number[]> {
   const spentMs: number[] = [];
-  await withGallery(async (page, address) => {
-    const clusterId = "yarn/healthy";
-    const options = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
-    await page.goto(buildFrameUrl(address, options, { kind: "cluster", clusterId, page: "overview" }));
-    await page.getByRole("tab", { name: "Jobs" }).waitFor();
-    await page.evaluate((json) => {
-      (window as unknown as { given: Record<string, unknown> }).given["jobs:read"] = JSON.parse(json);
-    }, JSON.stringify(overview));
-    const session = await page.context().newCDPSession(page);
-    await session.send("Performance.enable", { timeDomain: "threadTicks" });
-    for (let round = 0; round <= times; round += 1) {
-      spentMs.push(
-        await measureCpuMs(session, async () => {
-          await openTab(page, "Jobs");
-          await page.getByText("load-1 *").waitFor();
-        }),
-      );
-      await openTab(page, "Balance");
-    }
-  }, "real");
+  await withGallery(
+    async (page, address) => {
+      const clusterId = "yarn/healthy";
+      const options = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
+      await page.goto(buildFrameUrl(address, options, { kind: "cluster", clusterId, page: "overview" }));
+      await page.getByRole("tab", { name: "Jobs" }).waitFor();
+      await page.evaluate((json) => {
+        (window as unknown as { given: Record<string, unknown> }).given["jobs:read"] = JSON.parse(json);
+      }, JSON.stringify(overview));
+      const session = await page.context().newCDPSession(page);
+      await session.send("Performance.enable", { timeDomain: "threadTicks" });
+      for (let round = 0; round <= times; round += 1) {
+        spentMs.push(
+          await measureCpuMs(session, async () => {
+            await openTab(page, "Jobs");
+            await page.getByText("load-1 *").waitFor();
+          }),
+        );
+        await openTab(page, "Balance");
+      }
+    },
+    { clock: "real" },
+  );
   // The first round loads the tab's code.
   return spentMs.slice(1);
 }

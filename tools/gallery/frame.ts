@@ -46,14 +46,6 @@ Object.defineProperty(window, "evenkeel", { value: bridge });
 const emit = (name: string, payload: unknown): void => listeners.get(name)?.forEach((one) => one(payload));
 Object.assign(window, { tell: emit, given, sent });
 
-// These return a promise in the Chromium of a release, but not in that of the substitute Electron.
-for (const name of ["scroll", "scrollTo", "scrollBy", "scrollIntoView"]) {
-  const scroll = Reflect.get(window.Element.prototype, name) as (...parameters: unknown[]) => unknown;
-  Reflect.set(window.Element.prototype, name, function (this: unknown, ...parameters: unknown[]) {
-    return Promise.resolve(scroll.apply(this, parameters));
-  });
-}
-
 const { initializeStore: begin, navigate: go } = await import("../../renderer/state/store");
 await import("../../renderer/draw");
 Object.assign(window, { go });

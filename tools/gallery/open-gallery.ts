@@ -1,35 +1,61 @@
-import { _electron, type Page, type Request } from "@playwright/test";
+import { _electron, chromium, type Page, type Request } from "@playwright/test";
 import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { getGalleryTimeMs } from "./clock";
+import { watchPageErrors } from "./page-errors";
 import { serveGallery } from "./serve";
 
-/**
- * Opens the gallery in a real Electron window for the duration of `use`, starting a virtual display if needed. Frame
- * rates can be measured only with the real clock.
- */
+/** Debian's Chromium is newer than the substitute Electron's, and so nearer to that of a release. */
+export const chromiumProgram = "/usr/bin/chromium";
+
+interface GalleryWindowOptions {
+  /** Frame rates can be measured only with the real clock. */
+  readonly clock?: "standing" | "real";
+  readonly browser?: "electron" | "chromium";
+}
+
+interface GalleryWindow {
+  readonly page: Page;
+  readonly close: () => Promise<void>;
+}
+
+/** Opens the gallery for the duration of `use`. Rejects afterwards if a page has thrown or logged an error. */
 export async function withGallery(
   use: (page: Page, address: string) => Promise<void>,
-  clock: "standing" | "real" = "standing",
+  { clock = "standing", browser = "electron" }: GalleryWindowOptions = {},
 ): Promise<void> {
   const served = await serveGallery(false);
+  const { page, close } = await (browser === "chromium" ? openChromium() : openElectron());
+  const errors = new Set<string>();
+  watchPageErrors(page, (error) => errors.add(error.stack ?? error.message));
+  try {
+    // Use a long timeout, because the first page waits until every recorded case in its fleet has been assessed.
+    page.setDefaultTimeout(120_000);
+    if (clock === "standing") await page.clock.setFixedTime(getGalleryTimeMs());
+    await use(page, served.address);
+  } finally {
+    await close();
+    served.close();
+    for (const error of errors) console.error(error);
+  }
+  if (errors.size > 0) throw new Error(`The gallery's pages had errors:\n${[...errors].join("\n")}`);
+}
+
+async function openElectron(): Promise<GalleryWindow> {
   const endDisplay = await ensureDisplay();
   const app = await _electron.launch({
     executablePath: electronProgram(),
     args: ["tools/gallery/window", "--force-color-profile=srgb"],
   });
-  try {
-    const page = await app.firstWindow();
-    // Use a long timeout, because the first page waits until every recorded case in its fleet has been assessed.
-    page.setDefaultTimeout(120_000);
-    if (clock === "standing") await page.clock.setFixedTime(getGalleryTimeMs());
-    page.on("pageerror", (error) => console.error(error));
-    await use(page, served.address);
-  } finally {
-    await app.close();
-    endDisplay?.();
-    served.close();
-  }
+  return { page: await app.firstWindow(), close: () => app.close().finally(() => endDisplay?.()) };
+}
+
+async function openChromium(): Promise<GalleryWindow> {
+  const browser = await chromium.launch({ executablePath: chromiumProgram });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  // Node fetches, because Chromium gives up what it is loading whenever a network interface comes or goes, as when a lab starts.
+  await page.route("**", async (route) => route.fulfill({ response: await route.fetch({ timeout: 0 }) }));
+  return { page, close: () => page.unrouteAll({ behavior: "ignoreErrors" }).finally(() => browser.close()) };
 }
 
 /** Returns the URL of the gallery frame for the given options and route. */

@@ -41,6 +41,7 @@ export async function serveGallery(
   const server = createServer((httpRequest, response) => {
     const path = new URL(httpRequest.url ?? "/", "http://localhost").pathname;
     if (path === "/builds") response.end(String(builds));
+    else if (path === "/favicon.ico") response.end();
     else if (path.startsWith("/recorded/"))
       serveRecordedRequest(path.slice("/recorded/".length), httpRequest, response);
     else void serveFile(path === "/" ? "/index.html" : path, response);
@@ -58,7 +59,6 @@ async function serveFile(path: string, response: ServerResponse): Promise<void> 
     response.setHeader("content-type", contentTypes[extname(path)] ?? "application/octet-stream");
     response.end(bytes);
   } catch {
-    // The file does not exist, as with the favicon that browsers request.
     response.statusCode = 404;
     response.end();
   }

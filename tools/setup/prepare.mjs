@@ -35,7 +35,7 @@ const packages = {
     ...["git", "rpm", "man-db", "shellcheck"],
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
     ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user", "dbus-tests"],
-    ...["weston", "x11-utils", "poppler-utils"],
+    ...["weston", "x11-utils", "poppler-utils", "chromium"],
   ],
   // Packages needed to build and run the lab. The lab hosts get their own packages in a root file system that the lab
   // builds. Software that Debian does not package, such as Kafka, comes from Maven Central.

@@ -27,17 +27,19 @@ function getRequiredRecovery(engine: string): readonly [file: string, row: strin
 
 /** Any change can break the bundle or what the package contains, so this always runs. */
 export const packagedStartFile = "test/app/packaged-start.spec.ts";
+/** Debian's Chromium changes although the project does not. */
+const chromiumFile = "test/app/chromium.test.ts";
 
 /**
- * Returns each engine's recovery, with the discovery and the check of the healthy cluster that precede it, and the start
- * of the packaged app.
+ * Returns each engine's recovery, with the discovery and the check of the healthy cluster that precede it, the start
+ * of the packaged app, and the pages in Chromium.
  */
 export function findRequiredTests<T extends LabScenario>(all: readonly T[], engines: readonly string[]): readonly T[] {
   const recoveries = engines.map(getRequiredRecovery).flatMap(([stem, recovery]) => {
     const inFile = all.filter(({ file }) => file === `test/live/${stem}.test.ts`);
     return ["A", "B", recovery].flatMap((row) => inFile.find((one) => parseEngineAndRow(one)?.row === row) ?? []);
   });
-  return [...recoveries, ...all.filter(({ file }) => file === packagedStartFile)];
+  return [...recoveries, ...all.filter(({ file }) => file === packagedStartFile || file === chromiumFile)];
 }
 
 /** The files of the server and app suites that guard recoveries and logins. */
