@@ -1,4 +1,4 @@
-import { isSideEffect, listDownMembers } from "../../../contract/logic/findings";
+import { inMaintenanceCode, isSideEffect, listDownMembers } from "../../../contract/logic/findings";
 import { compareSeverity } from "../../../contract/logic/level";
 import { hasRecoveryTrait, hasRoleTrait, hasTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -13,6 +13,9 @@ export function listTopologyMembers({ members, nodes, findings }: Assessment): r
   const down = new Set(listDownMembers(findings));
   const unexplained = new Set(listDownMembers(findings.filter((one) => !isSideEffect(one))));
   const isPlannedStop = findPlannedStop(findings) !== undefined;
+  // A window stands for the finding of a server that was stopped in order, but not for that of a crash.
+  const isInMaintenance = (node: string): boolean =>
+    findings.some(({ code, facts }) => code === inMaintenanceCode && facts["node"] === node);
   const lostHosts = new Set(
     findings.flatMap(({ subject, isCorroborated }) =>
       subject.kind === "node" && isCorroborated ? [subject.node] : [],
@@ -25,6 +28,7 @@ export function listTopologyMembers({ members, nodes, findings }: Assessment): r
     const server = { member, role, roleTraits, level, lastLeaderRole };
     if (isPlannedStop && hasRoleTrait(server, "stopped")) return { ...server, outage: "stopped-on-purpose" };
     if (down.has(member)) return { ...server, outage: unexplained.has(member) ? "down" : "stopped-on-purpose" };
+    if (isInMaintenance(node) && hasRoleTrait(server, "stopped")) return { ...server, outage: "stopped-on-purpose" };
     if (lostHosts.has(node)) return { ...server, outage: "probably-down" };
     if (unreachableHosts.has(node)) return { ...server, outage: "unreachable" };
     return role.state === "missing" ? { ...server, outage: "unread" } : server;

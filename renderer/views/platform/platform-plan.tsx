@@ -54,7 +54,7 @@ function StageSection({
     <section className="card pad stack tight" aria-label={name} style={{ overflowWrap: "anywhere" }}>
       <div className="row between">
         <h2>
-          {number}. {t("platform/stage-size", { name, count: steps.length })}
+          {number}. {steps.length > 0 ? name : t("platform/stage-size", { name, count: 0 })}
         </h2>
         {plans.some(({ risk }) => risk === "R3") && <RecoveryRiskLabel risk="R3" />}
       </div>

@@ -95,13 +95,17 @@ describe("the topology", () => {
     expect(listOutages([lost])).toEqual(["probably-down"]);
   });
 
-  it("does not draw a server that a run has stopped as down", () => {
+  it("does not draw a server that a run or a patch has stopped as down", () => {
     const assessment = read("postgresql/standby-stopped");
     const expected = { during: "run", work: { code: "ui/patch", facts: {} } };
     const listOutages = (findings) =>
       listTopologyMembers({ ...assessment, findings }).flatMap((one) => getServerOutage(one) ?? []);
     expect(listOutages(assessment.findings)).toEqual(["down"]);
     expect(listOutages(assessment.findings.map((one) => ({ ...one, expected })))).toEqual(["stopped-on-purpose"]);
+    const { node } = assessment.members.find(({ member }) => member === "pg-3");
+    const window = { code: "assess/InMaintenance", level: "watch", subject: { kind: "node", node }, facts: { node } };
+    expect(listOutages([window])).toEqual(["stopped-on-purpose"]);
+    expect(listOutages([window, ...assessment.findings])).toEqual(["down"]);
   });
 
   it("does not draw the servers of a planned stop as down", () => {
