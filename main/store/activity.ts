@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import type { z } from "zod";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { reduceToTotals } from "../../contract/logic/activity";
 import {
   activityMarkerSchema,
@@ -15,6 +15,7 @@ import {
 } from "../../contract/model/activity";
 import { stringifyRecord } from "../files/storable-json";
 import { createSqliteFile, getDatabaseUsedBytes, runInTransaction, type SqliteFileOptions } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 export interface ActivityStore extends ActivityHistory {
   /** Returns why the last write failed, or null. */
@@ -61,7 +62,7 @@ export function createActivityStore(deps: Omit<SqliteFileOptions, "layout" | "af
       });
       writeProblem = null;
     } catch (error) {
-      writeProblem = createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+      writeProblem = describeDatabaseFailure("past", deps.path, error);
     }
   }
 

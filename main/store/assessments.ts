@@ -7,6 +7,7 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import { stringifyRecord } from "../files/storable-json";
 import { findQuarantinedSince } from "./corruption-log";
 import { type SqliteFileOptions, createSqliteFile, throwIfNewerFormat, getDatabaseUsedBytes } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 /**
  * Stores past assessments (the evaluated result of each poll) of every cluster, so that the UI can show a cluster as it
@@ -64,8 +65,7 @@ export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps):
   let work: Promise<void> = Promise.resolve();
 
   let writeProblem: Message | null = null;
-  const describeError = (error: unknown): Message =>
-    createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+  const describeError = (error: unknown): Message => describeDatabaseFailure("past", deps.path, error);
 
   const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;

@@ -28,6 +28,7 @@ import {
   type MonitoringPeriod,
 } from "./monitoring-period";
 import { type SqliteFileOptions, runInTransaction, createSqliteFile, getDatabaseUsedBytes } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 /**
  * Stores thirteen months of event history for every cluster: the start and end times of health levels, findings and
@@ -111,7 +112,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       await file.use(work);
       return null;
     } catch (error) {
-      return createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+      return describeDatabaseFailure("past", deps.path, error);
     }
   };
   const flush = async (): Promise<void> => {

@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { jobRunSchema, type JobRun } from "../../contract/model/jobs";
 import { stringifyRecord } from "../files/storable-json";
 import { createSqliteFile, runInTransaction, type SqliteFileOptions } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 /** The ended runs of batch jobs. Only the process that watches writes them. */
 export interface JobRunStore {
@@ -45,7 +46,7 @@ export function createJobRunStore(deps: Omit<SqliteFileOptions, "layout" | "afte
         );
         writeProblem = null;
       } catch (error) {
-        writeProblem = createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+        writeProblem = describeDatabaseFailure("past", deps.path, error);
       }
     },
     findWriteProblem: () => writeProblem,

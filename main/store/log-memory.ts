@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { logMemorySchema, type LogMemory } from "../../contract/model/log-patterns";
 import { stringifyRecord } from "../files/storable-json";
 import { createSqliteFile, runInTransaction, type SqliteFileOptions } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 /** What is remembered of each server's log. Only the process that watches writes it. */
 export interface LogMemoryStore {
@@ -49,7 +50,7 @@ export function createLogMemoryStore(deps: Omit<SqliteFileOptions, "layout" | "a
         await replace(clusterId, memories);
         writeProblem = null;
       } catch (error) {
-        writeProblem = createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+        writeProblem = describeDatabaseFailure("past", deps.path, error);
       }
     },
     findWriteProblem: () => writeProblem,

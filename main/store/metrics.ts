@@ -17,6 +17,7 @@ import { extractMetricSamples, listKeySeries } from "./metric-samples";
 import { createHourlyMetricReader } from "./metric-hours";
 import { createMetricPruner } from "./metric-pruning";
 import { type SqliteFileOptions, runInTransaction, createSqliteFile } from "./sqlite-file";
+import { describeDatabaseFailure } from "./store-error";
 
 /** Stores metric history in fixed-length ring buffers, so that its size is bounded. */
 export interface MetricHistoryStore {
@@ -143,7 +144,7 @@ interface ExpiredSeries {
 
 /**
  * Creates the metric history store. The database is opened on first use, so that startup is not delayed and does not
- * fail if the native SQLite module is missing.
+ * fail if SQLite cannot be loaded.
  */
 export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistoryStore {
   let buffered = new Map<string, BufferedSample>();
@@ -163,7 +164,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     try {
       await file.use(work);
     } catch (error) {
-      problem = createMessage("store/history-unwritable", { path: deps.path, problem: (error as Error).message });
+      problem = describeDatabaseFailure("history", deps.path, error);
     }
   };
   /** Returns false if a cluster's days could not be saved. They stay in the ten-minute buffer for the next attempt. */

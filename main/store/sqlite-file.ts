@@ -5,6 +5,7 @@ import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { currentFormatVersion } from "../files/format-version";
 import type { CorruptFileReport } from "./corruption-log";
 import { readDatabaseFormatVersion } from "./newer-data";
+import { loadSqlite } from "./sqlite-driver";
 import { isCorruptionError, rescueRows } from "./sqlite-rescue";
 import { NewerFormatError } from "./store-error";
 
@@ -87,7 +88,7 @@ function readInode(path: string): bigint | undefined {
 
 /** A corrupt file is moved aside and replaced by a database with the rows that can still be read. */
 async function openOrRescue(file: SqliteFileOptions): Promise<DatabaseSyncInstance> {
-  const { DatabaseSync } = await import("@photostructure/sqlite");
+  const { DatabaseSync } = await loadSqlite();
   const format = readDatabaseFormatVersion(file.path);
   if (format > currentFormatVersion) throw new NewerFormatError(file.path, format, currentFormatVersion);
   mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });

@@ -4,6 +4,7 @@ export type StoreErrorKind =
   | "unwritable"
   | "in-use"
   | "newer"
+  | "no-sqlite"
   | "audit-damaged"
   | "audit-unknown-record"
   | "secrets-no-desktop"
@@ -38,6 +39,13 @@ export class NewerFormatError extends StoreError {
     super("newer", { path, format: String(format), supported: String(supported) });
     this.message = `${path} was written by a newer version of Evenkeel (format ${format})`;
   }
+}
+
+/** A library that cannot be loaded is no fault of the file or its disk. */
+export function describeDatabaseFailure(kind: "history" | "past", path: string, error: unknown): Message {
+  if (error instanceof StoreError && error.kind === "no-sqlite") return error.sentence;
+  const code = kind === "history" ? "store/history-unwritable" : "store/past-unwritable";
+  return createMessage(code, { path, problem: (error as Error).message });
 }
 
 const lastFailures = new Map<string, string>();

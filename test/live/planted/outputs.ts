@@ -1,7 +1,6 @@
 // Collects everything that Evenkeel can show or has stored. A new request or file is included without being named here.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DatabaseSync } from "@photostructure/sqlite";
 import { inflateRawSync } from "node:zlib";
 import { z } from "zod";
 import { ipcRequests } from "../../../contract/ipc/channels";
@@ -9,6 +8,9 @@ import { includesRole, requestRoles } from "../../../contract/ipc/roles";
 import { serveRequest } from "../../../main/attach/serve-request";
 import { callTool } from "../../../main/cli/mcp/call-tool";
 import { tools } from "../../../main/cli/mcp/tools";
+import { loadSqlite } from "../../../main/store/sqlite-driver";
+
+const { DatabaseSync } = await loadSqlite();
 
 /** The requests that change something, or need the result of one that does. Every other request is an output. */
 export const changePattern =

@@ -1,11 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { listKeySeries } from "../../../main/store/metric-samples";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
 import { buildLagAssessment, lagSeriesId } from "./sample-assessments";
+import { loadSqlite } from "../../../main/store/sqlite-driver";
+
+const { DatabaseSync } = await loadSqlite();
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const start = Date.UTC(2026, 0, 1);

@@ -3,11 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/history/metric-history";
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/metrics";
 import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./sample-assessments";
+import { loadSqlite } from "../../../main/store/sqlite-driver";
+
+const { DatabaseSync } = await loadSqlite();
 
 const hourMs = 3_600_000;
 const start = 1_700_000_000_000 - (1_700_000_000_000 % 600_000);

@@ -1,11 +1,13 @@
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
 import { commandNames } from "../../../main/cli/commands";
 import { currentFormatVersion } from "../../../main/files/format-version";
 import { findNewerFormatFile, readDatabaseFormatVersion } from "../../../main/store/newer-data";
 import { openFixture } from "./fixture";
+import { loadSqlite } from "../../../main/store/sqlite-driver";
+
+const { DatabaseSync } = await loadSqlite();
 
 const format = currentFormatVersion + 1;
 const namedAsNewer = /^EVENKEEL UNKNOWN - .* was written by a newer version of Evenkeel/;

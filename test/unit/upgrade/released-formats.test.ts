@@ -2,13 +2,15 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
-import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { currentFormatVersion } from "../../../main/files/format-version";
 import { listParts, openFixture, readReleased, readReleasedCodes, releases } from "./fixture";
 import { listKeys } from "./json-keys";
+import { loadSqlite } from "../../../main/store/sqlite-driver";
+
+const { DatabaseSync } = await loadSqlite();
 
 function listMessages(value) {
   if (typeof value !== "object" || value === null) return [];
