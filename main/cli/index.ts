@@ -25,7 +25,8 @@ function exitOnCrash(error: unknown): void {
   stderr.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   process.exit(3);
 }
-process.on("uncaughtException", exitOnCrash);
+// From Electron 37, a utility process only warns of a rejection.
+process.on("uncaughtException", exitOnCrash).on("unhandledRejection", exitOnCrash);
 
 const shell = port && createMainProcessClient((message) => port.postMessage(message));
 port?.on("message", ({ data }: { data: MessageToCore }) => {
@@ -49,6 +50,7 @@ async function main(): Promise<void> {
   if (port === undefined) enableCompileCache(process.env);
   // Import dynamically, so that an error during module loading also reaches the crash handler.
   const { runCommand } = await import("./command");
+  const printer = shell && (await import("./pdf-printer")).createPdfPrinter(shell);
   const isTerminal = relay === "terminal" || process.stdout.isTTY;
   const exitCode = await runCommand(argv, {
     version,
@@ -61,14 +63,23 @@ async function main(): Promise<void> {
       new Promise((resolve) => {
         process.on("SIGTERM", () => resolve()).once("SIGINT", () => resolve());
       }),
-    printPdf: shell === undefined ? null : (html) => shell.ask("print-pdf", html),
+    printPdf: printer?.print ?? null,
     hasColour: allowsColour(process.env, isTerminal),
     showProgress:
       isTerminal && process.env.TERM !== "dumb" ? (line) => void stdout.write(encodeProgress(line)) : undefined,
     input: openPromptInput(port === undefined, stderr),
     trapSignals,
   });
+  if (printer?.isBlocked() === true) await endBlockedApp();
   process.exit((await flush()) ? exitCode : 3);
+}
+
+/** Electron's main process cannot exit while it is blocked, so the user's shell would go on waiting for it. */
+async function endBlockedApp(): Promise<void> {
+  // Relayed output would wait for that process too.
+  if (relay === "") await flush();
+  process.kill(Number(process.env.EVENKEEL_APP_PID), "SIGKILL");
+  process.exit(3);
 }
 
 main().catch(exitOnCrash);

@@ -45,6 +45,7 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
       env: {
         ...process.env,
         EVENKEEL_USER_DATA: dataDirectory,
+        EVENKEEL_APP_PID: String(process.pid),
         EVENKEEL_STDERR: isatty(2) ? "terminal" : "",
         EVENKEEL_RELAY: isRelayed ? (isatty(1) ? "terminal" : "pipe") : "",
       },
@@ -113,9 +114,11 @@ function terminateCommand({ pid }: UtilityProcess): void {
 
 function servePdfRequests(child: UtilityProcess): void {
   child.on("message", (message: MessageToElectron | OutputRelayRequest) => {
-    if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;
+    if (message.kind !== "ask-shell") return;
     const sendResponse = (response: Extract<MessageToCore, { kind: "shell-answer" }>["answer"]): void =>
       child.postMessage({ kind: "shell-answer", id: message.id, answer: response } satisfies MessageToCore);
+    if (message.ask === "ping") sendResponse({ ok: true, value: null });
+    if (message.ask !== "print-pdf") return;
     printPdf(message.taken as string).then(
       (value) => sendResponse({ ok: true, value }),
       (error: unknown) => sendResponse({ ok: false, problem: (error as Error).message }),

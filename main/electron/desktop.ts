@@ -160,6 +160,7 @@ export function createNativeUiController(window: BrowserWindow, store: WindowBou
       ...createKeyStorageHandlers(safeStorage, process.platform),
       ...createFileDialogs(window),
       "print-pdf": printPdf,
+      ping: () => Promise.resolve(null),
       "read-desktop": readState,
       "start-at-login": (isOn) => {
         setStartAtLogin(isOn);

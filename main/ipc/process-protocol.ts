@@ -11,6 +11,7 @@ export interface ElectronRequests {
   readonly "choose-save-path": { readonly takes: string; readonly gives: string | null };
   readonly "choose-open-path": { readonly takes: { readonly isFolder: boolean }; readonly gives: string | null };
   readonly "print-pdf": { readonly takes: string; readonly gives: Uint8Array };
+  readonly ping: { readonly takes: null; readonly gives: null };
   readonly "read-desktop": { readonly takes: null; readonly gives: TrayAndAutostartStatus };
   readonly "start-at-login": { readonly takes: boolean; readonly gives: TrayAndAutostartStatus };
   readonly "test-notification": { readonly takes: null; readonly gives: undefined };
