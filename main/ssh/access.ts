@@ -10,6 +10,8 @@ export interface Command {
   readonly stdin?: string;
   /** The account to run as, through `sudo -n -u` (`runuser` or `su` for a root login). Defaults to the login account. */
   readonly runAs?: string;
+  /** Set if the user wrote it. As a recovery's command, it then gets umask 022 instead of 077. */
+  readonly isUserWritten?: true;
   /**
    * If set, `run` only checks whether sudo would allow the command, without executing it. Exit code 0 means that it is
    * allowed. The check may prompt for the sudo password.

@@ -17,6 +17,19 @@ const trailingRebootPattern =
 const anyRebootPattern = /(?<![\w-])(?:reboot|poweroff|shutdown +(?:-\w+|now)|init 6)(?![\w.-])/;
 
 /**
+ * Nobody can answer a question, so Debian's tools take their defaults and keep edited configuration files, which hold
+ * the servers' roles. DPKG_FORCE replaces dpkg's two default flags, so it repeats them. The command has no input.
+ */
+const unattended =
+  "export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 DPKG_FORCE=security-mac,downgrade,confdef,confold";
+
+/** apt-get and zypper fail at once on a lock that another program has just taken. dnf and yum wait without being told. */
+const lockWait = `export ZYPP_LOCK_TIMEOUT=1800 APT_CONFIG=/run/evenkeel-apt.conf; echo 'DPkg::Lock::Timeout "1800";' >"$APT_CONFIG"`;
+
+/** A login's PATH may lack the directories of `reboot`, `ldconfig` and the like. */
+export const adminPath = 'PATH="$PATH:/usr/sbin:/sbin"';
+
+/**
  * Inserts the user's custom command, such as a package upgrade, between each stop and start of a server. The command
  * thus runs on one host at a time, with the same checks as the restart. If it fails, the server is started again and
  * the remaining servers are not touched. Returns an empty list if the plan restarts no server.
@@ -114,9 +127,8 @@ export function listRebootBlockers(
   });
 }
 
-/** The host records a command under umask 077, with which a server could not read the files that the command creates. */
 export function buildCommandStep(place: CommandPlace, command: string): Step {
-  return buildShellStep(place, `umask 022; ${command}`);
+  return buildShellStep(place, `${unattended} ${adminPath}; ${lockWait}; ${command}`);
 }
 
 function buildShellStep({ node, postconditions, rollingMember, independentPart }: CommandPlace, command: string): Step {
@@ -124,7 +136,7 @@ function buildShellStep({ node, postconditions, rollingMember, independentPart }
     title: createMessage("recovery/step.command", { node }),
     node,
     // With `-e`, the shell exits at the first command that fails.
-    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root" } },
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root", isUserWritten: true } },
     // Evenkeel cannot observe what a custom command does, so the step succeeds if the command exits without an error.
     changes: false,
     deadlineMs: commandTimeoutMs,

@@ -40,7 +40,7 @@ export interface DetachedCommandRequest {
 export function buildDetachedCommandStartScript(request: DetachedCommandRequest): string {
   const values = [
     ["ek_script", detachedCommandRunnerScript],
-    ["ek_effect", request.line],
+    ["ek_effect", formatEffect(request)],
     ["ek_listing", request.viaSudo ? buildSudoListArgs(request.command) : ""],
     ["ek_spec", formatCommandSpec(request)],
     ["ek_stdin", request.command.stdin ?? ""],
@@ -57,6 +57,14 @@ export function buildDetachedCommandStartScript(request: DetachedCommandRequest)
     `{\n${set}eval "$ek_script"\nek_claim ${request.base} ${quoteShellArgs(args)}\n}\n`,
     request.nonce,
   );
+}
+
+/**
+ * Under the runner's umask 077, a server could not read a file that the user's command creates. The umask is set before sudo,
+ * so that a sudoers line can still name the command.
+ */
+function formatEffect({ command, line }: DetachedCommandRequest): string {
+  return command.isUserWritten === true ? `umask 022; ${line}` : line;
 }
 
 /**
@@ -100,9 +108,10 @@ export function assertSpaceAvailable(node: string, { ending, stdout, tookMs }: C
 /**
  * Formats the `spec` file, which records a command's ID, hashes and timeout for an administrator who inspects the node.
  */
-function formatCommandSpec({ id, line, limits }: DetachedCommandRequest): string {
+function formatCommandSpec(request: DetachedCommandRequest): string {
+  const { id, limits } = request;
   checkId(id);
-  const sha256 = createHash("sha256").update(line).digest("hex");
+  const sha256 = createHash("sha256").update(formatEffect(request)).digest("hex");
   return `id ${id}\neffect sha256 ${sha256}\nscript sha256 ${detachedRunnerScriptSha256}\ndeadline ${limits.deadlineMs} ms`;
 }
 

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as turn, setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -87,6 +87,13 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
   afterAll(async () => {
     await ssh.close();
     for (const id of ids) rmSync(join(base, id), { recursive: true, force: true });
+  });
+
+  it("lets other accounts read a file only if the user wrote the command that creates it", async () => {
+    const node = ssh.node(ssh.login(sshd.port));
+    await node.runDurably(newId(), buildMarkerCommand("own"), limits);
+    await node.runDurably(newId(), { ...buildMarkerCommand("users"), isUserWritten: true }, limits);
+    expect(["own", "users"].map((name) => statSync(join(ssh.directory, name)).mode & 0o777)).toEqual([0o600, 0o644]);
   });
 
   it("runs once per ID, however often it is requested, and its output is saved on the node", async () => {

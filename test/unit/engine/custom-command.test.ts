@@ -72,22 +72,34 @@ it("runs a custom command only while its server is down, and tolerates the comma
   expect(insertCustomCommand([], "true")).toEqual([]);
 });
 
+it("prepares a rolling restart's command for a package manager, as a patch does", () => {
+  const restart = plans.find(({ action }) => action === "etcd/restart-member")?.steps ?? [];
+  const script = expect.stringMatching(
+    /noninteractive.*ZYPP_LOCK_TIMEOUT=1800.*DPkg::Lock::Timeout "1800".*; upgrade$/,
+  );
+  const command = { argv: ["/bin/sh", "-ec", script], isUserWritten: true };
+  expect(insertCustomCommand(restart, "upgrade")[1]?.effect).toMatchObject({ command });
+});
+
 it.each([
   ["reboot", [["reboot", true]]],
   [
     "apt-get -y upgrade\nsystemctl reboot",
     [
-      ["umask 022; apt-get -y upgrade", false],
+      ["apt-get -y upgrade", false],
       ["systemctl reboot", true],
     ],
   ],
-  ["true # later; reboot", [["umask 022; true # later; reboot", false]]],
-  ["echo reboot", [["umask 022; echo reboot", false]]],
+  ["true # later; reboot", [["true # later; reboot", false]]],
+  ["echo reboot", [["echo reboot", false]]],
 ])("splits only a trailing reboot into a separate step: %j", (command, wanted) => {
   const restart = plans.find(({ action }) => action === "etcd/restart-member")?.steps ?? [];
   const own = insertCustomCommand(restart, command).slice(1, -1);
   expect(
-    own.map(({ effect, reboots = false }) => [effect.kind === "run" && effect.command.argv.at(-1), reboots]),
+    own.map(({ effect, reboots = false }) => [
+      effect.kind === "run" && effect.command.argv.at(-1)?.replace(/^export .*"\$APT_CONFIG"; /, ""),
+      reboots,
+    ]),
   ).toEqual(wanted);
 });
 

@@ -139,7 +139,10 @@ function planCommands(
     const step: Step = {
       title,
       node: on.node,
-      effect: { kind: "run", command: { argv: ["env", ...variables, "/bin/sh", "-ec", script], runAs: "root" } },
+      effect: {
+        kind: "run",
+        command: { argv: ["env", ...variables, "/bin/sh", "-ec", script], runAs: "root", isUserWritten: true },
+      },
       // Evenkeel cannot observe what the operator's command changes, so only its exit code determines success.
       changes: false,
       deadlineMs: commandDeadlineMs,

@@ -207,5 +207,6 @@ function buildOperatorCommand(control: OperatorCommands, line: string, account: 
   return {
     argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line],
     runAs: chooseAccountForCustomCommands(control, account),
+    isUserWritten: true,
   };
 }
