@@ -55,6 +55,7 @@ statement_functions='
 #   #250301 14:32:07 server id 171  end_log_pos 299 CRC32 0x1c0a77e2 	Gtid list [0-171-8]
 #   #250301 14:32:07 server id 171  end_log_pos 1063 CRC32 0x4f3c1a77 	GTID 0-171-9 trans
 #   #250301 14:32:07 server id 171  end_log_pos 1170 CRC32 0x0b9d41c3 	Table_map: `shop`.`orders` mapped to number 18
+# A table's number stays text, because mawk rounds a subscript above 2^31 to six digits.
 # A rebuilt server's first log lists no GTIDs, so only its first transaction shows whether it follows the backup.
 # MySQL prints its list below `Previous-GTIDs`, a GTID in `SET @@SESSION.GTID_NEXT`, and rows instead of their number.
 summarize_events() {
@@ -117,10 +118,10 @@ summarize_events() {
         if ($(word + 1) ~ /^[0-9]/) begin($(word + 1), begun_at, stamp)
       }
       if (type == "Table_map:") {
-        name = number = $0; gsub(/.*Table_map: | mapped to number.*|`/, "", name); sub(/.* number /, "", number); tables[number + 0] = name
+        name = number = $0; gsub(/.*Table_map: | mapped to number.*|`/, "", name); sub(/.* number /, "", number); sub(/[^0-9].*/, "", number); tables[number] = name
       }
-      if (type ~ /^Delete_.*rows/) deleting = add_names(deleting, tables[$(word + 3) + 0])
-      else if (type ~ /_rows/) note("write", tables[$(word + 3) + 0])
+      if (type ~ /^Delete_.*rows/) deleting = add_names(deleting, tables[$(word + 3)])
+      else if (type ~ /_rows/) note("write", tables[$(word + 3)])
       if ($7 > 0) offset = $7
       if (file_count == 1 && offset == start_offset) is_start_seen = 1
       next

@@ -74,7 +74,7 @@ export const copyScripts: Readonly<Record<CopyMethod, string>> = {
 export const missingProgramScript = "for names; do pick $names >/dev/null || exit 0; done; exit 1";
 
 /** Exits with 0 if the file system has less free space than the data that the copy will replace. */
-export const lacksSpaceScript = `cd "$1" && used=$(du -sk -- * 2>/dev/null | awk '{ sum += $1 } END { print sum }') &&
+export const lacksSpaceScript = `cd "$1" && used=$(du -sk -- * 2>/dev/null | awk '{ sum += $1 } END { printf "%.0f", sum }') &&
 [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -lt "$used" ]`;
 
 /** Exits with 0 if a user's table is MyISAM or Aria, which a dump does not read at the same instant as the rest. */
