@@ -294,6 +294,7 @@ function listNotes(
 ): readonly (Message | null)[] {
   const { node: copyNode, directory, fleet } = placement;
   const [memoryBytes = 0, cpuCount = 0] = findRecord(records, "limits")?.map(Number) ?? [];
+  const [profile = ""] = findRecord(records, "apparmor") ?? [];
   const running = fleet.filter(
     ({ clusterId }) => placement.isForRebuild !== true || clusterId !== known.cluster.clusterId,
   );
@@ -309,6 +310,9 @@ function listNotes(
     served.length > 0 ? createMessage(sharing, { copyNode, clusters: served.join(", ") }) : null,
     findRecord(records, "remote") && target.extent !== "backup"
       ? createMessage(known.dialect === "mysql" ? "restore/plan.source-log" : "restore/plan.remote", { copyNode })
+      : null,
+    known.dialect === "mysql" && profile !== ""
+      ? createMessage("restore/plan.apparmor", { copyNode, profile, directory })
       : null,
     createMessage("restore/plan.limits", { ...space, directory, memoryBytes, cpuCount }),
   ];

@@ -41,6 +41,16 @@ check_server() {
   [ -x "$parent" ] || fail directory "$parent"
   find_programs
 }
+# $1 lists the loaded profiles, as in `/usr/sbin/mysqld (enforce)`, and $2 has their sources. Those of MySQL's packages allow /var/tmp.
+find_confined_server() {
+  local path=${parent%/}
+  [[ $path/ != /var/tmp/* ]] || return 0
+  while [ "$path" ]; do
+    ! grep -qsF " $path/**" "$2"/{,local/}*{mysqld,mariadbd} /dev/null || return 0
+    path=${path%/*}
+  done
+  sed -nE 's,^((.*/)?(mysqld|mariadbd)) \(enforce\)$,\1,p' "$1" 2>/dev/null
+}
 read_confined() {
   local said
   said=$(work=/run/evenkeel-scratch confine reader "$1" 2>&1) || fail error "$said"
@@ -54,6 +64,7 @@ survey() {
   put space "$free_bytes" "$reserve_bytes"
   put limits "$memory_bytes" "$cpu_count"
   has_controller memory || put no-memory-controller
+  put apparmor "$(find_confined_server /sys/kernel/security/apparmor/profiles /etc/apparmor.d | head -n 1)"
   ! needs_network || put remote
   # A package's new cluster has only the first WAL segment.
   [ -z "$live_log" ] || put own-log "$(find -H "$live_log" -maxdepth 1 -type f ! -name 000000010000000000000001 -exec stat -c %Y {} + 2>/dev/null | sort -n | tail -n 1)"
