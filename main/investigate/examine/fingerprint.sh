@@ -80,8 +80,13 @@ describe_path() {
   for table in /proc/net/tcp /proc/net/tcp6; do
     awk 'NR > 1 { if ($4 != "0A") exit; print "listens", $2, $8 }' "$table"
   done
-  # A server's packages are named after its unit or its account.
-  set -- '*jdk*' '*jre*' 'libssl*' 'openssl*' libc6 glibc "${account:-glibc}*" "$(printf %s "${unit:-glibc}" | sed 's/[-@.].*//')*"
+  # A server's packages have its unit or its account in their names, such as percona-postgresql17. MySQL's forks keep both.
+  stem=$(printf %s "${unit:-glibc}" | sed 's/[-@.].*//')
+  set -- '*jdk*' '*jre*' 'libssl*' 'openssl*' libc6 glibc "*${account:-glibc}*" "*$stem*"
+  case $account$stem in *mysql* | *mariadb*)
+    set -- "$@" 'mariadb-*' 'MariaDB-*' 'galera*' '[Pp]ercona-[Ss]erver-*' '[Pp]ercona-[Xx]tra[Dd][Bb]-*'
+    ;;
+  esac
   # shellcheck disable=SC2016
   dpkg-query -W -f 'package ${Package} ${Version}\n' "$@"
   [ -s /var/lib/dpkg/status ] || rpm -qa --qf 'package %{NAME} %{VERSION}-%{RELEASE}\n' "$@"

@@ -52,6 +52,22 @@ describe.runIf(process.platform === "linux")("the examination", () => {
   });
   afterEach(() => rmSync(home, { recursive: true }));
 
+  it("notes the packages of MySQL's forks, whatever their vendors call them", async () => {
+    const names = [
+      "MariaDB-server",
+      "percona-server-server",
+      "Percona-XtraDB-Cluster-server-57",
+      "mysql-community-server",
+    ];
+    // Matches names as dpkg-query and rpm do.
+    const list = `for name in ${names.join(" ")} nginx; do for one; do case $name in $one) echo "package $name 1" ;; esac; done; done`;
+    writeFileSync(at("dpkg-query"), `#!/bin/sh\n${list}\n`, { mode: 0o755 });
+    const script = ["main/investigate/examine/fingerprint.sh", "", "", "mysql"];
+    const output = execFileSync("sh", script, { env: { PATH: `${home}:${process.env.PATH}` }, encoding: "utf8" });
+    expect(output.split("\n")).toEqual(expect.arrayContaining(names.map((name) => `package ${name} 1`)));
+    expect(output).not.toContain("package nginx");
+  });
+
   async function examine(error, { kind = "stopped", nowMs = Date.now(), consequences = [] } = {}) {
     const quotes = [{ member: "a", at: null, text: error }];
     const found = error ? { causes: [createCause("investigate/error.denied", { member: "a" }, { quotes })] } : {};
