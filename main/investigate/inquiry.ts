@@ -50,6 +50,7 @@ export function prepareInquiries<F extends SettingFields, P extends Probes, S>(
         clockOffsetMs: (node) => getHostMetric(assessment, node, "clockOffset"),
         nowMs: () => deps.clock.nowMs(),
         readProcessExit,
+        needsServerLines: source === undefined && !exited.includes(member),
       },
       { open: (use) => use({ ...engine, logs: logConfig }) },
       cluster.members.filter((one) => one.member === member),

@@ -27,6 +27,7 @@ export function createRecentLogReader(
         clockOffsetMs: (node) => getHostMetric(assessment, node, "clockOffset"),
         nowMs: () => deps.clock.nowMs(),
         readProcessExit,
+        needsServerLines: true,
       },
       deps.getEngineForCluster(cluster),
       cluster.members.filter((one) => one.member === member),

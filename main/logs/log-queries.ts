@@ -103,7 +103,12 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
   const query = { command: { argv }, isRoot: false, read: createTailParser(source, Number(offset), lineCount) };
   if (source.kind !== "file") return [query, elevateLogQueryToRoot(query)];
   const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
-  const end: LogQuery = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
+  const read = (text: string): LogResponse => ({
+    text: convertRecords(source, "", text),
+    position: null,
+    isFull: true,
+  });
+  const end: LogQuery = { command: plain, isRoot: true, read };
   return position === null ? [query, elevateLogQueryToRoot(query), end] : [query, elevateLogQueryToRoot(query)];
 }
 
@@ -123,6 +128,7 @@ function getPathAndKeyword(source: FileLogSource): readonly [path: string, word:
 
 /** The one place at which a log's records become plain lines, so that none of its readers knows of another format. */
 function convertRecords(source: FileLogSource, word: string, records: string): string {
+  if (source.kind === "file") return source.convert?.(records) ?? records;
   return (source.kind === "listed" ? source.converters?.[word]?.(records) : undefined) ?? records;
 }
 

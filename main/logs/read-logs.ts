@@ -7,7 +7,7 @@ import {
   type Logs,
   type ProcessExit,
 } from "../../contract/model/logs";
-import { isServiceManagerLine } from "../../contract/logic/log-entries";
+import { isServiceManagerLine, isStartOrEndLine } from "../../contract/logic/log-entries";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AnyEngine } from "../engine/api/engine";
@@ -34,7 +34,7 @@ export interface ReadLogsDeps {
   readonly readProcessExit?: (access: HostSshClient, control: string) => Promise<ProcessExit | null>;
   /** A lower limit for a journal, whose entries cost far more than the lines of a file. */
   readonly maxJournalLineCount?: number;
-  /** Set to prefer an empty log, as after a rotation, to a journal that has only the service manager's lines. */
+  /** Set if a journal with only the service manager's lines counts as unread. An empty log, as after a rotation, comes before it. */
   readonly needsServerLines?: boolean;
 }
 
@@ -236,24 +236,26 @@ async function readTail(
   };
   let empty: LogReadResult | null = null;
   let abandoned: LogReadResult | null = null;
+  let silent: LogReadResult | null = null;
   const sources = logs?.sources(memberConfig) ?? [];
   for (const [at, source] of [...sources.entries()].filter(([, one]) => getPart(one) === part))
     for (const query of buildLogQueries(source, getLineCount(context, source), null)) {
       const from: ReadPosition = { source: at, lastAt: null, position: null, zone: [], hungSince: null };
       const read = await readLogSource(context, logs, memberConfig, source, query, from);
       if (isAbandoned(logs, memberConfig, read)) {
-        abandoned = markAbandoned(read);
+        abandoned = markUnwritten(read, "logs/not-written");
         break;
       }
       // The file that a server lists is its log even while it is empty.
       if (read.source.isListed) return read;
       const needsServerLines = context.needsServerLines === true || abandoned !== null;
       if (read.lines.some((line) => !needsServerLines || !isServiceManagerLine(line))) return read;
-      if (read.source.reason === null) empty ??= read;
-      else if (hasHostFailed(read)) return abandoned ?? empty ?? read;
+      if (isSilent(read)) silent = markUnwritten(read, "logs/only-manager");
+      else if (read.source.reason === null) empty ??= read;
+      else if (hasHostFailed(read)) return abandoned ?? empty ?? silent ?? read;
       else last = read;
     }
-  return abandoned ?? empty ?? last;
+  return abandoned ?? empty ?? silent ?? last;
 }
 
 /** A log that is no longer written proves nothing. Output that a second process has left is still that of the first. */
@@ -262,8 +264,13 @@ function isAbandoned(logs: EngineLogConfig, memberConfig: MemberConfig<SettingFi
   return !isShared && read.source.isListed !== true && isRedirected(logs, read);
 }
 
-function markAbandoned(read: LogReadResult): LogReadResult {
-  const reason = createMessage("logs/not-written", { member: read.source.member });
+/** Every server logs its start. If a journal has only the service manager's lines about that, the server's log is elsewhere. */
+function isSilent({ lines }: LogReadResult): boolean {
+  return lines.some(isStartOrEndLine) && lines.every(isServiceManagerLine);
+}
+
+function markUnwritten(read: LogReadResult, code: "logs/not-written" | "logs/only-manager"): LogReadResult {
+  const reason = createMessage(code, { member: read.source.member });
   return { ...read, source: { ...read.source, reason, cursor: null } };
 }
 
@@ -357,7 +364,7 @@ async function readSuccessor(
   last: LogReadResult,
 ): Promise<LogReadResult> {
   const successor = await readTail(context, logs, memberConfig, "own");
-  if (successor.source.reason !== null) return markAbandoned(last);
+  if (successor.source.reason !== null) return markUnwritten(last, "logs/not-written");
   return { ...successor, lines: [...last.lines, ...selectLater(successor.lines, last)] };
 }
 

@@ -1,4 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { mysqlLogs } from "../../main/engine/mysql/logs";
+import { buildLogQueries } from "../../main/logs/log-queries";
+import { quoteShellArgs } from "../../main/ssh/quote";
 import { mysqlOptionFile } from "../../tools/lab/clusters/mysql";
 import { buildInsertRowsSql, mysqlLogins } from "../../tools/lab/clusters/mysql-host";
 import { openLabConsole } from "../../tools/lab/console";
@@ -34,6 +37,26 @@ describe.skipIf(why !== null)(`Monitoring MySQL 8.4 on the lab ${why ?? ""}`, ()
     expect(listRoles(seen)).toEqual(["primary", "replica", "replica"]);
     await recordCase("healthy-mysql-8", "One transaction has a tagged GTID.");
     expect(await seat.console.explained()).toContain("mysql/log.ready");
+  });
+
+  it("live: mysql / logs: reads the log that log_error_services writes to", async () => {
+    const setSink = (sink) => sql("my2", `SET GLOBAL log_error_services = 'log_filter_internal; log_sink_${sink}'`);
+    cleanUps.push(() => setSink("internal"));
+    const readLog = async () => {
+      const { clusters } = await seat.console.discover("my2");
+      const member = clusters[0]!.members.find((one) => one.member === "my2")!;
+      const [source] = mysqlLogs.sources({ settings: member.settings });
+      if (source?.kind !== "file") return source?.kind;
+      const [{ command, read }] = buildLogQueries(source, 50, null);
+      return read(await seat.lab.run("my2", quoteShellArgs(command.argv))).text;
+    };
+    await setSink("json");
+    await sql("my2", "STOP REPLICA; START REPLICA");
+    await expect
+      .poll(readLog, { timeout: 60_000 })
+      .toMatch(/^20\S+Z \d+ \[System\] \[MY-0\d{5}\] \[Repl\] Replica receiver/m);
+    await setSink("syseventlog");
+    expect(await readLog()).toBe("journal");
   });
 
   it("live: mysql / logins: logs in with caching_sha2_password, without TLS and with it", async () => {

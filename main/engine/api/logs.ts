@@ -42,7 +42,8 @@ export interface MarkedLine {
 }
 
 export type LogSource =
-  | { readonly kind: "file"; readonly path: string }
+  /** `convert` gives the records of a structured log the form of the server's plain lines. */
+  | { readonly kind: "file"; readonly path: string; readonly convert?: (records: string) => string }
   /**
    * A log file whose name changes with rotation. The file `list` (such as PostgreSQL's `current_logfiles`) gives the
    * current path, after the keyword `word` (such as `stderr`). A relative path is resolved against the directory of

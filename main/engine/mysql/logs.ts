@@ -5,6 +5,7 @@ import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { parseServiceControl } from "../shared/control/service-control";
 import type { mysqlSettings } from "./settings";
 import { damagedTableSign } from "./investigate/damaged-table";
+import { listLogFiles } from "./log-files";
 import { mysqlLogMarks } from "./log-marks";
 
 /**
@@ -23,7 +24,7 @@ function parseLogTime(line: string): string | null {
 export const mysqlLogs: EngineLogs<typeof mysqlSettings> = {
   sources: ({ settings: { logFile, control } }) => {
     const path = logFile === "" ? null : mapPathToHost(parseServiceControl(control), logFile);
-    return [...(path === null ? [] : [{ kind: "file", path } as const]), ...listServiceLogSources(control)];
+    return [...(path === null ? [] : listLogFiles(path)), ...listServiceLogSources(control)];
   },
   parseTime: parseLogTime,
   // "Invalid (old?)" is logged whenever a client, Evenkeel too, lists the databases beside a directory like lost+found.

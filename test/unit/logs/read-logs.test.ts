@@ -30,7 +30,7 @@ function fakeJournal(messages: readonly string[], argv: readonly string[]): stri
   const entries = given.map((MESSAGE, at) => ({
     __CURSOR: `i=${from + at + 1}`,
     __REALTIME_TIMESTAMP: "1795517995773221",
-    SYSLOG_IDENTIFIER: "java",
+    SYSLOG_IDENTIFIER: MESSAGE.startsWith("Started ") ? "systemd" : "java",
     _PID: "98",
     MESSAGE,
   }));
@@ -119,6 +119,22 @@ describe("reading member logs", () => {
     expect(next.lines.map(({ text }) => text).slice(0, 2)).toEqual(["", "java[98]: 23"]);
     expect(next.lines.at(-1)?.text).toBe("java[98]: 32");
     expect((await follow(cursorsOf(next))).lines).toEqual([]);
+  });
+
+  it("does not take a journal in which the server has never written for its log", async () => {
+    const readFrom = async (logFile: string) => {
+      const member = { member: "z1", node: "z1", settings: { control: "systemd:zookeeper.service", logFile } };
+      return reasonsOf(await readLogs({ ...asking(), needsServerLines: true }, zookeeper, [member], { mostLines: 10 }));
+    };
+    host.journal = ["Started zookeeper.service - Coordination service."];
+    writeFileSync(path, "");
+    expect([await readFrom(""), await readFrom(`${path}.missing`), await readFrom(path)].flat()).toEqual([
+      "logs/only-manager",
+      "logs/only-manager",
+      undefined,
+    ]);
+    host.journal.push("binding to port 2181");
+    expect(await readFrom("")).toEqual([undefined]);
   });
 
   it("queries a hung log once per connection, and again after reconnecting", async () => {

@@ -7,6 +7,7 @@ import { resolveHostPath } from "../../shared/paths";
 import { parseServiceControl, type Container } from "../../shared/control/service-control";
 import { isOptionOn } from "../readings/option-files";
 import { parseHostList, removePort } from "../readings/server-state";
+import { findWrittenLogFile } from "../log-files";
 import type { MysqlSettings } from "../settings";
 import type { Installation } from "./inspect-process";
 import type { ServerReport } from "./log-in";
@@ -170,8 +171,8 @@ function choosePeerAddress(
 /** MySQL reports `stderr` and MariaDB nothing if the log is not a file. A relative path is in the data directory. */
 function locateFiles(
   { logFile }: MysqlSettings,
-  { dataDirectory, errorLog }: ServerReport,
+  { dataDirectory, errorLog, logServices }: ServerReport,
 ): Pick<MysqlSettings, "dataDirectory" | "logFile"> {
-  const isFile = errorLog !== "" && errorLog !== "stderr";
-  return { dataDirectory, logFile: isFile ? resolveHostPath(dataDirectory, errorLog) : logFile };
+  const path = errorLog === "" || errorLog === "stderr" ? null : resolveHostPath(dataDirectory, errorLog);
+  return { dataDirectory, logFile: findWrittenLogFile(path, logServices) ?? logFile };
 }

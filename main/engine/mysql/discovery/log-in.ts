@@ -31,6 +31,8 @@ export interface ServerReport {
   readonly status: ServerStatus;
   readonly dataDirectory: string;
   readonly errorLog: string;
+  /** Null before MySQL 8.0, and in MariaDB. */
+  readonly logServices: string | null;
   readonly channels: readonly ReplicationChannel[];
   readonly replicaHosts: readonly string[];
   readonly groupMembers: readonly GroupMember[];
@@ -139,7 +141,9 @@ export function guessLogin(
   return { settings: { ...settings, ...login }, report: null, problems: [reason, guess] };
 }
 
-const identityStatement = "SELECT CURRENT_USER() AS account, @@datadir AS data_directory, @@log_error AS error_log";
+/** MariaDB skips a comment for a version of MySQL from 5.7 on. */
+const identityStatement =
+  "SELECT CURRENT_USER() AS account, @@datadir AS data_directory, @@log_error AS error_log /*!80011 , @@log_error_services AS log_services */";
 
 /** Returns null if the login reached an anonymous account, or the socket of another server. */
 async function queryServer(
@@ -182,6 +186,7 @@ async function queryServer(
     status,
     dataDirectory: identity.text("data_directory").replace(/(.)\/$/, "$1"),
     errorLog: identity.textOrNull("error_log") ?? "",
+    logServices: identity.has("log_services") ? identity.textOrNull("log_services") : null,
     channels: channels ?? [],
     replicaHosts: [...(sessions?.binlogReaderHosts ?? []), ...(registered ?? []).map(({ host }) => host)],
     groupMembers: groupMembers ?? [],
