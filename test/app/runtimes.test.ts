@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { connectToRunningCore } from "../../main/cli/remote-core";
 import { startFleetSshd, writeFleetSshConfig } from "../../tools/bench/watched-fleet";
 import { findFreePort } from "../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../tools/lab/redis-process";
@@ -81,6 +82,10 @@ describe.runIf(canRun)("other runtimes", () => {
   async function watch(runtime: string[], data: string): Promise<string> {
     const { child, output, ended } = start(runtime, data, "watch", "--json");
     await expect.poll(() => output.stdout, { timeout: 90_000 }).toContain('"level"');
+    const core = await connectToRunningCore(data);
+    for (let count = 0; count < 2; count += 1)
+      expect(await core?.handle("cluster:refresh", { clusterId: "kv" })).toMatchObject({ ok: true });
+    await core?.close();
     child.kill();
     return (await ended).stderr;
   }
@@ -89,7 +94,7 @@ describe.runIf(canRun)("other runtimes", () => {
     const path = join(data, "report.json");
     rmSync(path, { force: true });
     expect(await start(runtime, data, "report", "kv", "--out", path).ended).toMatchObject({ code: 0, stderr: "" });
-    return JSON.parse(readFileSync(path, "utf8")).WATCHED;
+    return JSON.parse(readFileSync(path, "utf8")).report.period.watchedMs;
   }
 
   it.each(versions)("Node %i keeps a history on glibc 2.28, and shares it with the binding", async (version) => {
