@@ -13,7 +13,7 @@ function run(script: string, programs: Record<string, string>, input = "") {
   for (const [name, text] of Object.entries(programs))
     writeFileSync(join(cwd, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   const env = { PATH: `${cwd}:${process.env.PATH}`, main: resolve("main") };
-  return spawnSync("bash", ["-c", script, "bash", cwd], { cwd, env, input, encoding: "utf8" });
+  return spawnSync("bash", ["--norc", "-c", script, "bash", cwd], { cwd, env, input, encoding: "utf8" });
 }
 
 it("measures three terabytes of data", () => {
