@@ -1,9 +1,10 @@
 #!/usr/bin/env node
-import { createMainProcessClient } from "../ipc/electron-client";
+import { createMainProcessClient, type MainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore } from "../ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
 import { enableCompileCache } from "./compile-cache";
 import { openInputFromParentProcess, openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
+import type { PdfPrinter } from "./pdf-printer";
 import { allowsColour, encodeProgress, openStandardError, openPromptInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
@@ -40,6 +41,14 @@ for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
     if (process.listenerCount(signal) === 1) process.exit(3);
   });
 
+let printer: PdfPrinter | undefined;
+
+/** The printer needs the schemas of all requests, which `check` must not load. */
+async function printPdf(client: MainProcessClient, html: string): Promise<Uint8Array> {
+  printer ??= (await import("./pdf-printer")).createPdfPrinter(client);
+  return printer.print(html);
+}
+
 async function main(): Promise<void> {
   const argv = process.argv.slice(2);
   if (argv.length === 1 && argv[0] === "--version") {
@@ -50,7 +59,6 @@ async function main(): Promise<void> {
   if (port === undefined) enableCompileCache(process.env);
   // Import dynamically, so that an error during module loading also reaches the crash handler.
   const { runCommand } = await import("./command");
-  const printer = shell && (await import("./pdf-printer")).createPdfPrinter(shell);
   const isTerminal = relay === "terminal" || process.stdout.isTTY;
   const exitCode = await runCommand(argv, {
     version,
@@ -63,7 +71,7 @@ async function main(): Promise<void> {
       new Promise((resolve) => {
         process.on("SIGTERM", () => resolve()).once("SIGINT", () => resolve());
       }),
-    printPdf: printer?.print ?? null,
+    printPdf: shell === undefined ? null : (html) => printPdf(shell, html),
     hasColour: allowsColour(process.env, isTerminal),
     showProgress:
       isTerminal && process.env.TERM !== "dumb" ? (line) => void stdout.write(encodeProgress(line)) : undefined,
