@@ -17,5 +17,7 @@ it.each([
   writeFileSync(join(directory, "local/usr.sbin.mysqld"), `  ${rule}\n`);
   writeFileSync(join(directory, "loaded"), `/usr/bin/man (enforce)\n/usr/sbin/mysqld (${mode})\n`);
   const script = 'shopt -s nullglob; . main/restore/host/inspect.sh; parent=$1; find_confined_server "$2/loaded" "$2"';
-  expect(execFileSync("bash", ["--norc", "-c", script, "bash", parent, directory], { encoding: "utf8" }).trim()).toBe(expected);
+  expect(execFileSync("bash", ["--norc", "-c", script, "bash", parent, directory], { encoding: "utf8" }).trim()).toBe(
+    expected,
+  );
 });
