@@ -169,6 +169,19 @@ describe("a role that a patch owes", () => {
     expect([model.listOwed(patchId), listCodes(remains)]).toEqual([[], ["operation/owes.role"]]);
   });
 
+  it("is void once its cluster has been removed", async () => {
+    const { model, patchId } = await leaveRoleOwed();
+    model.isRemoved = true;
+    expect(model.listOwed(patchId)).toEqual([]);
+  });
+
+  it("does not restart its failed patch when Evenkeel starts", async () => {
+    const { model, patchId } = await leaveRoleOwed();
+    const [{ state }, sent] = [model.reopening.find(patchId), [...model.sent]];
+    await model.controller.resumeInterrupted();
+    expect([model.reopening.find(patchId).state, model.sent]).toEqual([state, sent]);
+  });
+
   it("is void once somebody has chosen another leader", async () => {
     const { model, patchId } = await leaveRoleOwed();
     await model.switchOverByHand("c");

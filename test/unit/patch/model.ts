@@ -233,7 +233,7 @@ export function createModel() {
     operator: "operator",
     log: { append: () => undefined },
     inventory: { read: () => [cluster] },
-    findCluster: () => cluster,
+    findCluster: () => (model.isRemoved ? null : cluster),
     getCluster: () => cluster,
     access: { retryNow: () => undefined },
     monitor: { refresh: base.refresh, latest: assess },

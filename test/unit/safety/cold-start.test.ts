@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { describeGaleraPosition, parseRecoveredPosition } from "../../../main/engine/mysql/clustered/galera";
 import { compareGtidSets } from "../../../main/engine/mysql/clustered/group";
-import { chooseFounder } from "../../../main/engine/shared/start/cold-start/bootstrap";
+import { chooseFounder, planBootstrap } from "../../../main/engine/shared/start/cold-start/bootstrap";
 import { judgeReturnedMember } from "../../../main/engine/shared/start/cold-start/fence-lost";
 import { orderStarts, type StartCandidate } from "../../../main/engine/shared/start/cold-start/order";
 import type { StageRule } from "../../../main/engine/shared/start/cold-start/stage";
@@ -125,6 +125,12 @@ describe("the member that bootstraps", () => {
     [[`${own}:1-9,${other}:1-50`, `${own}:1-10`], "outage/several-histories"],
     [["", `${own}:1`], "b"],
   ])("a group at %j is %s", (sets, expected) => expect(choose(compareGtidSets(sets))).toBe(expected));
+
+  it("is nobody if every member is empty", () => {
+    const members = ["a", "b"].map((member) => ({ member, node: member, memberState: { kind: "stopped" } }));
+    const { blockers } = planBootstrap({ members, readPosition: () => ({ kind: "empty" }) });
+    expect(blockers.map(({ code }) => code)).toEqual(["outage/no-data"]);
+  });
 
   it("is unknown if crash recovery finds no position on a former member", () => {
     expect(parseRecoveredPosition(`WSREP: Recovered position: ${own}:8,0-1-5`, true)).toBe(`${own}:8`);

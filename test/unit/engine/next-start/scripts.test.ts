@@ -134,6 +134,7 @@ it.each<[string, readonly string[], Setup, string]>([
   ["a copy that ends the script", inline("set -eu; pg_basebackup -D $PGDATA; postgres"), follower, "!needs-empty"],
   ["a copy that may fail", inline("set -e; pg_basebackup -D $PGDATA || true; postgres"), follower, ""],
   ["a command behind a script that can be sourced", ["/entrypoint.sh", ...inline(clone)], {}, "!wipes"],
+  ["an empty path that is removed", inline('rm -rf ""; postgres'), follower, ""],
   ["a package's helper", ["/usr/bin/mariadb-install-db", "--rpm"], {}, ""],
   ["a server under another file name", inline("/opt/etcd-v3.5.9 & python3 /opt/patroni.py"), {}, ""],
   ["a bootstrap option", ["mariadbd", "--wsrep-new-cluster"], {}, "!new-cluster"],

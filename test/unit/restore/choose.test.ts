@@ -1,0 +1,40 @@
+import { describe, expect, it } from "vitest";
+import { includeDefectiveBackup, listBackupSet, listRestorable } from "../../../main/restore/choose";
+import { checkTables } from "../../../main/restore/copy-tables";
+import { parseRecords } from "../../../main/restore/records";
+
+const hourMs = 3_600_000;
+const createSource = (tool, ...states) => ({
+  source: { tool, everyMs: 24 * hourMs },
+  reading: { backups: states.map((state, index) => ({ label: `b${index}`, at: (9 - index) * hourMs, state })) },
+});
+
+describe("a restore test", () => {
+  it.each(["truncated", "broken"])("takes the newest backup although it is %s, and says so", (state) => {
+    const known = includeDefectiveBackup(createSource("dump", "running", "failed", state, "usable"));
+    expect([listRestorable(known)[0].label, known.defect.code]).toEqual(["b2", "restore/defective"]);
+  });
+
+  it.each([[["usable", "truncated"]], [["running"]], [[]]])("finds no defect in %j", (states) => {
+    const known = createSource("dump", ...states);
+    expect(includeDefectiveBackup(known)).toBe(known);
+  });
+});
+
+it.each(["pgbackrest", "barman"])("%s is asked for one backup, even if another began just before it", (tool) => {
+  const known = createSource(tool, "usable", "usable");
+  expect(listBackupSet(known, known.reading.backups[0]).map(({ label }) => label)).toEqual(["b0"]);
+});
+
+it.each([
+  [[0, 0], false],
+  [[0, 3], true],
+])("with %j rows in production's tables, a copy warns of later writes: %s", (rowCounts, warns) => {
+  const names = ["orders", "items"];
+  const records = parseRecords(
+    `${names.map((name) => `reading\tshop\tpublic\t${name}\t${name}\nrows\t5\n`).join("")}later-writes\t2`,
+  );
+  const tables = names.map((name, at) => ({ name: `shop.public.${name}`, rowCount: rowCounts[at], isEstimate: false }));
+  const checks = checkTables({ table: "orders" }, records, { tables, missingSchemas: [], missingDatabases: [] });
+  expect(checks.some(({ text }) => text.code === "restore/check.later-writes")).toBe(warns);
+});
