@@ -50,6 +50,8 @@ describe.skipIf(why !== null)(`Monitoring MySQL 8.4 on the lab ${why ?? ""}`, ()
       const [{ command, read }] = buildLogQueries(source, 50, null);
       return read(await seat.lab.run("my2", quoteShellArgs(command.argv))).text;
     };
+    // The server cannot create a file in /var/log.
+    await seat.lab.run("my2", "install -o mysql -m 640 /dev/null /var/log/mysqld.log.00.json");
     await setSink("json");
     await sql("my2", "STOP REPLICA; START REPLICA");
     await expect
