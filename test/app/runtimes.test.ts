@@ -120,7 +120,7 @@ describe.runIf(canRun)("other runtimes", () => {
       (name) => `test/unit/store/${name}.test.ts`,
     );
     const argv = ["node_modules/vitest/vitest.mjs", "run", "--maxWorkers", "1", ...files];
-    const env = { PATH: process.env.PATH, HOME: directory, NO_COLOR: "1" };
+    const env = { PATH: process.env.PATH, HOME: directory, NO_COLOR: "1", VITE_CONFIG_NATIVE_IGNORE_WARNING: "true" };
     expect((await run(node, argv, { env })).stdout).toMatch(/Test Files +4 passed \(4\)/);
   });
 });

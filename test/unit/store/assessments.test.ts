@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createClusterStatusHistoryStore, type ClusterStatusHistoryStore } from "../../../main/store/assessments";
-import { buildLagAssessment } from "./sample-assessments";
+import { buildLagAssessment } from "./bare-assessments";
 
 const minuteMs = 60_000;
 let directory: string;

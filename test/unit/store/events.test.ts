@@ -8,7 +8,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { EventHistory } from "../../../contract/model/history/event-history";
 import { createMessage } from "../../../contract/i18n/message";
 import { createEventHistoryStore, type EventHistoryStore } from "../../../main/store/events";
-import { buildLagAssessment, buildFindingAssessment } from "./sample-assessments";
+import { buildLagAssessment, buildBareFindingAssessment } from "./bare-assessments";
 
 const dayMs = 86_400_000;
 const start = 1_700_000_000_000;
@@ -53,11 +53,11 @@ describe("the evidence of a past finding", () => {
 
   it("is the response from when the finding started, without secrets, and survives a restart", async () => {
     const first = openAt();
-    first.note(buildFindingAssessment(start, "critical"), answer("password=hunter2 gone"));
-    first.note(buildFindingAssessment(start + 5_000, "critical"), answer("later"));
-    first.note(buildFindingAssessment(start + 10_000, null), answer("well"));
-    first.note(buildFindingAssessment(start + 15_000, "critical"), answer(""));
-    first.note(buildFindingAssessment(start + dayMs, null), answer("well"));
+    first.note(buildBareFindingAssessment(start, "critical"), answer("password=hunter2 gone"));
+    first.note(buildBareFindingAssessment(start + 5_000, "critical"), answer("later"));
+    first.note(buildBareFindingAssessment(start + 10_000, null), answer("well"));
+    first.note(buildBareFindingAssessment(start + 15_000, "critical"), answer(""));
+    first.note(buildBareFindingAssessment(start + dayMs, null), answer("well"));
     await first.close();
     const eventHistory = openAt();
     const raws = [-1, 7_000, 10_000, 16_000, dayMs].map(
@@ -72,9 +72,9 @@ describe("the evidence of a past finding", () => {
   it("is truncated, and is pruned before any event, with outage evidence pruned last", async () => {
     const eventHistory = openAt(2 ** 20);
     const long = answer("长".repeat(100_000));
-    eventHistory.note(buildFindingAssessment(start, "critical"), long);
+    eventHistory.note(buildBareFindingAssessment(start, "critical"), long);
     for (let at = 1; at < 400; at += 1)
-      eventHistory.note(buildFindingAssessment(start + at, at % 2 === 1 ? "watch" : null), long);
+      eventHistory.note(buildBareFindingAssessment(start + at, at % 2 === 1 ? "watch" : null), long);
     const lengths = [0, 1, 399].map(async (ms) => (await eventHistory.evidence("one", "e", start + ms))?.raw.length);
     expect(await Promise.all(lengths)).toEqual([2_731, undefined, 2_731]);
     const read = await eventHistory.read("one", 0, everMs);
@@ -118,7 +118,7 @@ describe("the event history", () => {
       [15, null],
       [20, "watch"],
     ] as const)
-      eventHistory.note(buildFindingAssessment(start + second * 1_000, level));
+      eventHistory.note(buildBareFindingAssessment(start + second * 1_000, level));
     now = start + 21_000;
     const read = await eventHistory.read("one", start, now);
     expect(formatEpisodes(read)).toEqual([
@@ -143,17 +143,17 @@ describe("the event history", () => {
   it("records a critical finding only after a second poll confirms it, dated from the first poll", async () => {
     const eventHistory = openAt();
     const seenOnce = (atMs: number): Assessment => {
-      const seen = buildFindingAssessment(atMs, "unknown");
+      const seen = buildBareFindingAssessment(atMs, "unknown");
       return {
         ...seen,
         findings: seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") })),
       };
     };
-    eventHistory.note(buildFindingAssessment(start, null));
+    eventHistory.note(buildBareFindingAssessment(start, null));
     eventHistory.note(seenOnce(start + 5_000));
-    eventHistory.note(buildFindingAssessment(start + 6_000, null));
+    eventHistory.note(buildBareFindingAssessment(start + 6_000, null));
     eventHistory.note(seenOnce(start + 11_000));
-    const confirmed = buildFindingAssessment(start + 12_000, "critical");
+    const confirmed = buildBareFindingAssessment(start + 12_000, "critical");
     eventHistory.note({
       ...confirmed,
       findings: confirmed.findings.map((one) => ({ ...one, firstSeenAt: start + 11_000 })),
@@ -169,12 +169,12 @@ describe("the event history", () => {
 
   it("does not claim that a finding ended or continued while the cluster was not monitored", async () => {
     const first = openAt();
-    first.note(buildFindingAssessment(start, "critical"));
-    first.note(buildFindingAssessment(start + 5_000, "critical"));
+    first.note(buildBareFindingAssessment(start, "critical"));
+    first.note(buildBareFindingAssessment(start + 5_000, "critical"));
     await first.close();
     now = start + 3_600_000;
     const again = openAt();
-    again.note(buildFindingAssessment(now, null));
+    again.note(buildBareFindingAssessment(now, null));
     const read = await again.read("one", start, now);
     expect(formatEpisodes(read)).toEqual([
       "0-5 critical unwatched",
@@ -187,9 +187,9 @@ describe("the event history", () => {
 
   it("loses nothing if the clock jumps years ahead and is then set back", async () => {
     const eventHistory = openAt();
-    eventHistory.note(buildFindingAssessment(start, "critical"));
+    eventHistory.note(buildBareFindingAssessment(start, "critical"));
     for (const atMs of [start + 5_000, start + 3_000 * dayMs, start + 3_001 * dayMs, start + 10_000, start + 15_000])
-      eventHistory.note(buildFindingAssessment(atMs, null));
+      eventHistory.note(buildBareFindingAssessment(atMs, null));
     now = start + 16_000;
     const read = await eventHistory.read("one", start, now);
     expect(formatEpisodes(read)).toEqual([
@@ -204,8 +204,8 @@ describe("the event history", () => {
   it("retains thirteen months, counting only days with readings", async () => {
     const eventHistory = openAt();
     for (let day = 0; day < 400; day += 1) {
-      eventHistory.note(buildFindingAssessment(start + day * dayMs, "watch"));
-      eventHistory.note(buildFindingAssessment(start + day * dayMs + 5_000, null));
+      eventHistory.note(buildBareFindingAssessment(start + day * dayMs, "watch"));
+      eventHistory.note(buildBareFindingAssessment(start + day * dayMs + 5_000, null));
       await eventHistory.flush();
     }
     now = start + 400 * dayMs;
@@ -218,12 +218,12 @@ describe("the event history", () => {
   it("stays within its size limit by pruning only the oldest events of the cluster with the most events", async () => {
     const maxBytes = 100 * 4096;
     const eventHistory = openAt(maxBytes);
-    eventHistory.note(buildFindingAssessment(start, "watch", { clusterId: "quiet" }));
-    eventHistory.note(buildFindingAssessment(start + 5_000, null, { clusterId: "quiet" }));
+    eventHistory.note(buildBareFindingAssessment(start, "watch", { clusterId: "quiet" }));
+    eventHistory.note(buildBareFindingAssessment(start + 5_000, null, { clusterId: "quiet" }));
     for (let round = 0; round < 60; round += 1) {
       for (let at = 0; at < 50; at += 1)
         eventHistory.note(
-          buildFindingAssessment(start + (round * 50 + at) * 5_000, at % 2 === 0 ? "watch" : null, {
+          buildBareFindingAssessment(start + (round * 50 + at) * 5_000, at % 2 === 0 ? "watch" : null, {
             clusterId: "noisy",
           }),
         );
@@ -244,7 +244,7 @@ describe("the event history", () => {
   it("reports when a result was truncated", async () => {
     const eventHistory = openAt();
     for (let at = 0; at < 4_000; at += 1)
-      eventHistory.note(buildFindingAssessment(start + at * 5_000, at % 2 === 0 ? "watch" : null));
+      eventHistory.note(buildBareFindingAssessment(start + at * 5_000, at % 2 === 0 ? "watch" : null));
     now = start + 4_000 * 5_000;
     const { episodes, missingBeforeMs } = await eventHistory.read("one", start, now);
     expect(episodes.length).toBeLessThanOrEqual(5_000);
@@ -288,7 +288,7 @@ describe("the event history", () => {
   it("moves a corrupt file aside, reports this, and starts a new file", async () => {
     writeFileSync(path, Buffer.alloc(8_192, "not a database "));
     const eventHistory = openAt();
-    eventHistory.note(buildFindingAssessment(start, null));
+    eventHistory.note(buildBareFindingAssessment(start, null));
     const read = await eventHistory.read("one", start, start);
     expect(read.problem?.code).toBe("store/past-damaged");
     expect(formatEpisodes(read)).toEqual(["0-0 ok lasts"]);
@@ -306,12 +306,12 @@ describe("the event history", () => {
       try {
         path = join(disk, "past.sqlite");
         eventHistory = openAt();
-        eventHistory.note(buildFindingAssessment(start, null));
+        eventHistory.note(buildBareFindingAssessment(start, null));
         await eventHistory.flush();
         const ballast = join(disk, "ballast");
         execFileSync("sh", ["-c", `head -c 2000000 /dev/zero >'${ballast}' 2>/dev/null || true`]);
         for (let at = 1; at < 400; at += 1)
-          eventHistory.note(buildFindingAssessment(start + at * 5_000, at % 2 === 0 ? null : "critical"));
+          eventHistory.note(buildBareFindingAssessment(start + at * 5_000, at % 2 === 0 ? null : "critical"));
         now = start + 400 * 5_000;
         const full = await eventHistory.read("one", start, now);
         expect(full.problem?.code).toBe("store/past-unwritable");

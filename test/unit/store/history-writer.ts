@@ -1,5 +1,5 @@
 import { createMetricHistoryStore } from "../../../main/store/metrics";
-import { buildLagAssessment } from "./sample-assessments";
+import { buildLagAssessment } from "./bare-assessments";
 
 /** Records one assessment per step and prints a line after each is on disk, until the process is killed. */
 const [path = ""] = process.argv.slice(2);

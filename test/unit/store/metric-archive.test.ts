@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { listKeySeries } from "../../../main/store/metric-samples";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
-import { buildLagAssessment, lagSeriesId } from "./sample-assessments";
+import { buildLagAssessment, lagSeriesId } from "./bare-assessments";
 import { loadSqlite } from "../../../main/store/sqlite-driver";
 
 const { DatabaseSync } = await loadSqlite();

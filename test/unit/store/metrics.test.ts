@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/history/metric-history";
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/metrics";
-import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./sample-assessments";
+import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./bare-assessments";
 import { loadSqlite } from "../../../main/store/sqlite-driver";
 
 const { DatabaseSync } = await loadSqlite();

@@ -1,5 +1,5 @@
 import { createEventHistoryStore } from "../../../main/store/events";
-import { buildFindingAssessment } from "./sample-assessments";
+import { buildBareFindingAssessment } from "./bare-assessments";
 
 /**
  * Records a finding that appears and clears repeatedly, and prints a line after each change is on disk, until the
@@ -8,7 +8,7 @@ import { buildFindingAssessment } from "./sample-assessments";
 const [path = ""] = process.argv.slice(2);
 const past = createEventHistoryStore({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
 for (let step = 0; ; step += 1) {
-  past.note(buildFindingAssessment(step * 10_000, step % 2 === 0 ? "watch" : null));
+  past.note(buildBareFindingAssessment(step * 10_000, step % 2 === 0 ? "watch" : null));
   await past.flush();
   process.stdout.write(`${step}\n`);
 }
