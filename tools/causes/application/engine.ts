@@ -49,11 +49,19 @@ export interface Requests {
   readonly stream?: Work;
   /** Fails if the subscriber has fallen behind. */
   readonly checkSubscriber?: Work;
+  /** Needs a privilege that the mailer lacks. */
+  readonly forbidden?: Work;
+  /** Uses an object that a migration should have created. */
+  readonly missing?: Work;
+  /** Locks two rows in either order. */
+  readonly crossed?: Work;
+  /** Never ends, and keeps the server from other work. */
+  readonly endless?: Work;
   /** Waits for all readers of `orders`. */
   readonly migration?: Work;
 }
 
-export type Limit = "connections" | "space" | "requestSize";
+export type Limit = "connections" | "space" | "requestSize" | "accountConnections";
 
 export interface Engine {
   readonly name: string;

@@ -18,8 +18,9 @@ export interface ApplicationFault {
 const migrationDelayMs = 2_000;
 
 /** Lists the faults for which the engine has the requests. */
-export function listApplicationFaults({ requests, hasPasswords }: Engine): ApplicationFault[] {
+export function listApplicationFaults({ requests, hasPasswords, lower }: Engine): ApplicationFault[] {
   const { ping, openHandles, lock, openTransaction, stream, checkSubscriber, migration, readEverything } = requests;
+  const { forbidden, missing, crossed, endless } = requests;
   // An open read harms nobody until a migration queues behind it.
   const holdBeforeMigration = (work: Work, isReading: boolean) => async (clients: Clients) => {
     await clients.hold("mailer", work, isReading);
@@ -58,6 +59,17 @@ export function listApplicationFaults({ requests, hasPasswords }: Engine): Appli
       limits: ["processor"],
       loop: { work: ping, connections: 20, perSecond: 300, afterwards: "close" },
     },
+    forbidden && { name: "lacks-privilege", loop: { work: forbidden, perSecond: 5 } },
+    missing && { name: "misses-migration", loop: { work: missing, perSecond: 5 } },
+    crossed && { name: "deadlocks", loop: { work: crossed, connections: 4, perSecond: 20 } },
+    endless && { name: "runs-forever", limits: ["processor"], begin: (clients) => clients.hold("mailer", endless) },
+    lower.accountConnections === undefined
+      ? undefined
+      : {
+          name: "outgrows-account",
+          limits: ["accountConnections"],
+          loop: { work: ping, connections: 8, perSecond: 16 },
+        },
   ];
   return faults.filter((fault) => fault !== undefined);
 }

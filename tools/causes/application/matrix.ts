@@ -3,16 +3,17 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
+import { cassandra } from "./engines/cassandra";
 import { elasticsearch, etcd } from "./engines/http";
 import { kafka } from "./engines/kafka";
-import { redis } from "./engines/redis";
-import { mariadb, postgresql } from "./engines/sql";
+import { redis, valkey } from "./engines/redis";
+import { mariadb, mysql, patroni, postgresql } from "./engines/sql";
 import { zookeeper } from "./engines/zookeeper";
 import { listApplicationFaults } from "./faults";
 import { playFaults, type CellResult } from "./play";
 import { summarise } from "./score";
 
-const engines = [postgresql, mariadb, redis, etcd, zookeeper, kafka, elasticsearch];
+const engines = [postgresql, patroni, mariadb, mysql, redis, valkey, etcd, zookeeper, kafka, elasticsearch, cassandra];
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

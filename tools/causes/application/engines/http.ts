@@ -89,6 +89,7 @@ export const elasticsearch: Engine = {
         aggs: { all: { terms: { field: "subject", execution_hint: "map" } } },
       }),
     ],
+    missing: () => [post("/outbox-next/_search", { size: 1 })],
     openHandles: () => [post("/outbox/_search?scroll=1h", { size: 1 })],
   },
   connect: (login) => connectByHttp(login, 9200),

@@ -189,6 +189,7 @@ export const kafka: Engine = {
     oversizedWrite: () => ["produce outbox 0 1200000"],
     // A compacted topic refuses a message without a key.
     refused: () => ["produce outbox-state 0 20"],
+    missing: () => ["produce outbox-next 0 20"],
     oneKey: () => ["produce orders 0 20"],
     openTransaction: () => ["begin"],
     stream: () => ["consume"],

@@ -1,5 +1,6 @@
 // A request is a command with a short reply, or several on separate lines. `@N` stands for a value of N bytes.
 import { randomInt, randomUUID } from "node:crypto";
+import { buildEnableUnitsScript } from "../../../lab/clusters/cluster-recipe";
 import { redisReplication } from "../../../lab/clusters/redis-replication";
 import { controlSocket, dial, exchangeInOrder, rightPassword, type Engine } from "../engine";
 
@@ -17,7 +18,7 @@ export const redis: Engine = {
   cpuPercent: 8,
   hasPasswords: true,
   setUpScript: `timeout 30 sh -c "until redis-cli PING; do sleep 0.2; done"
-for name in shop mailer deploy; do redis-cli ACL SETUSER $name on '>${rightPassword}' '~*' '&*' +@all; done
+for name in shop mailer deploy; do redis-cli ACL SETUSER $name on '>${rightPassword}' '~*' '&*' +@all -sadd; done
 redis-cli EVAL "for n = 1, 60000 do redis.call('set', 'orders:' .. n, 1); redis.call('rpush', 'outbox:queue', 'mail' .. n) end" 0`,
   setUp: () => ["SET outbox:template @1000000"],
   lower: {
@@ -34,6 +35,9 @@ redis-cli EVAL "for n = 1, 60000 do redis.call('set', 'orders:' .. n, 1); redis.
     refused: () => ["INCR outbox:queue"],
     oneKey: () => ["LREM outbox:queue 0 sent"],
     readEverything: () => ["KEYS outbox:*:draft"],
+    forbidden: () => ["SADD outbox:sent 1"],
+    missing: () => ["XREADGROUP GROUP senders one STREAMS outbox:stream >"],
+    endless: () => ["EVAL while(true)do\tend 0"],
     lock: () => ["CLIENT PAUSE 600000 WRITE"],
     stream: () => [Array<string>(120).fill("GET outbox:template").join("\n")],
   },
@@ -51,4 +55,22 @@ redis-cli EVAL "for n = 1, 60000 do redis.call('set', 'orders:' .. n, 1); redis.
     return { ...controlSocket(socket), send };
   },
   toScript: (command) => (/^[A-Z]+\b/.test(command) ? `redis-cli ${command}` : command),
+};
+
+const valkeyBuild = "valkey-server-9";
+
+/** Debian's `redis-cli` sets it up. */
+export const valkey: Engine = {
+  ...redis,
+  name: "valkey",
+  getRecipe: () => ({
+    ...redisReplication,
+    layers: [{ name: "conda", version: valkeyBuild }],
+    prepare: () => `mkdir /etc/valkey
+printf '%s\\n' 'dir /var/lib/redis' 'protected-mode no' >/etc/valkey/valkey.conf
+chown -R redis: /etc/valkey /var/lib/redis
+printf '%s\\n' [Service] User=redis 'ExecStart=/opt/builds/${valkeyBuild}/bin/valkey-server /etc/valkey/valkey.conf' \\
+  [Install] WantedBy=multi-user.target >/lib/systemd/system/valkey.service
+${buildEnableUnitsScript("valkey.service")}`,
+  }),
 };

@@ -1,9 +1,11 @@
-// PostgreSQL and MariaDB. A request is a statement.
+// PostgreSQL, Patroni, MariaDB and MySQL. A request is a statement.
 import { randomBytes, randomInt } from "node:crypto";
 import { createConnection } from "mysql2/promise";
 import pg from "pg";
 import { mariadb as mariadbRecipe } from "../../../lab/clusters/mariadb";
 import { buildCreateObjectsSql, buildMysqlCommand, waitForServers } from "../../../lab/clusters/mysql-host";
+import { mysql as mysqlRecipe } from "../../../lab/clusters/mysql";
+import { patroni as patroniRecipe } from "../../../lab/clusters/patroni";
 import { postgresql as postgresqlRecipe } from "../../../lab/clusters/postgresql";
 import { controlSocket, dial, rightPassword, type Engine } from "../engine";
 
@@ -27,6 +29,13 @@ const common = {
   openTransaction: () => ["BEGIN", "SELECT count(*) FROM orders"],
   stream: () => ["SELECT id, repeat('x', 2000) FROM orders"],
   migration: () => ["ALTER TABLE orders ADD note text"],
+  missing: () => ["INSERT INTO outbox (priority) VALUES (1)"],
+};
+/** The first statement ends a transaction that a deadlock has aborted. */
+const lockInEitherOrder = (sleep: string) => () => {
+  const [first, second] = randomInt(2) === 0 ? [-1, -2] : [-2, -1];
+  const update = (id: number): string => `UPDATE outbox SET subject = 'sent' WHERE id = ${id}`;
+  return ["ROLLBACK", "BEGIN", update(first), `SELECT ${sleep}(0.05)`, update(second), "COMMIT"];
 };
 const holdOneRow = (sleep: string) => () => [
   "BEGIN",
@@ -51,15 +60,17 @@ INSERT INTO orders SELECT n, 1 FROM generate_series(1, ${orders}) n;
 CREATE TABLE outbox (id serial PRIMARY KEY, subject text, body text);
 CREATE INDEX ON outbox (subject);
 ALTER TABLE outbox ALTER body SET STORAGE EXTERNAL;
-INSERT INTO outbox (id) VALUES (-1);
+INSERT INTO outbox (id) VALUES (-1), (-2);
 ANALYZE orders;`,
     "postgres",
   ),
-  lower: {},
+  lower: { accountConnections: psql("ALTER ROLE mailer CONNECTION LIMIT 5") },
   requests: {
     ...common,
     oversizedWrite: () => [`INSERT INTO outbox (subject) VALUES ('${randomBytes(6_000).toString("hex")}')`],
     oneKey: holdOneRow("pg_sleep"),
+    crossed: lockInEitherOrder("pg_sleep"),
+    forbidden: () => ["TRUNCATE outbox"],
     openHandles: () => ["SELECT count(pg_advisory_lock((random() * 1e15)::bigint)) FROM generate_series(1, 100)"],
   },
   connect: async (login) => {
@@ -77,6 +88,18 @@ ANALYZE orders;`,
   toScript: (command) => (isStatement(command) ? psql(command) : command),
 };
 
+export const patroni: Engine = { ...postgresql, name: "patroni", getRecipe: () => patroniRecipe, cpuPercent: 20 };
+
+const createShop = (numbers: string): string =>
+  buildMysqlCommand(`${buildCreateObjectsSql()} CREATE DATABASE shop; USE shop;
+${["shop", "mailer", "deploy"].map((name) => `CREATE USER ${name} IDENTIFIED BY '${rightPassword}'; GRANT ALL ON shop.* TO ${name};`).join("")}
+CREATE TABLE orders (id int PRIMARY KEY, total int);
+${numbers};
+CREATE TABLE outbox (id int AUTO_INCREMENT PRIMARY KEY, subject text, body longtext);
+INSERT INTO outbox (id) VALUES (-1), (-2);
+CREATE TABLE lab.outbox_archive (id int PRIMARY KEY);
+SET GLOBAL net_write_timeout = 600`);
+
 let preparedCount = 0;
 
 export const mariadb: Engine = {
@@ -89,23 +112,28 @@ export const mariadb: Engine = {
   }),
   cpuPercent: 12,
   hasPasswords: true,
-  setUpScript: buildMysqlCommand(`${buildCreateObjectsSql()} CREATE DATABASE shop; USE shop;
-${["shop", "mailer", "deploy"].map((name) => `GRANT ALL ON shop.* TO ${name} IDENTIFIED BY '${rightPassword}';`).join("")}
-CREATE TABLE orders (id int PRIMARY KEY, total int);
-INSERT INTO orders SELECT seq, 1 FROM seq_1_to_${orders};
-CREATE TABLE outbox (id int AUTO_INCREMENT PRIMARY KEY, subject text, body longtext);
-INSERT INTO outbox (id) VALUES (-1);
-SET GLOBAL net_write_timeout = 600`),
-  lower: { requestSize: buildMysqlCommand("SET GLOBAL max_allowed_packet = 1048576") },
+  setUpScript: createShop(`INSERT INTO orders SELECT seq, 1 FROM seq_1_to_${orders}`),
+  lower: {
+    requestSize: buildMysqlCommand("SET GLOBAL max_allowed_packet = 1048576"),
+    accountConnections: buildMysqlCommand("ALTER USER mailer WITH MAX_USER_CONNECTIONS 5"),
+  },
   requests: {
     ...common,
     oversizedWrite: () => [`INSERT INTO outbox (body) VALUES ('${"x".repeat(1_200_000)}')`],
     oneKey: holdOneRow("sleep"),
+    crossed: lockInEitherOrder("sleep"),
+    forbidden: () => ["DELETE FROM lab.outbox_archive"],
     openHandles: () => Array.from({ length: 40 }, () => `PREPARE mail${preparedCount++} FROM 'SELECT 1'`),
   },
   connect: async (login) => {
     const stream = await dial(login, 3306);
-    const client = await createConnection({ stream, user: login.account, password: login.password, database: "shop" });
+    const client = await createConnection({
+      stream,
+      user: login.account,
+      password: login.password,
+      database: "shop",
+      allowPublicKeyRetrieval: true,
+    });
     client.on("error", () => stream.destroy());
     return {
       ...controlSocket(stream),
@@ -115,4 +143,16 @@ SET GLOBAL net_write_timeout = 600`),
     };
   },
   toScript: (command) => (isStatement(command) ? buildMysqlCommand(command) : command),
+};
+
+export const mysql: Engine = {
+  ...mariadb,
+  name: "mysql",
+  getRecipe: () => ({
+    ...mysqlRecipe,
+    prepare: (host, all) => mysqlRecipe.prepare(host, all).replace(/^rpl_semi_sync.*\n/gm, ""),
+    bringUp: waitForServers,
+  }),
+  setUpScript: createShop(`SET cte_max_recursion_depth = ${orders};
+INSERT INTO orders WITH RECURSIVE seq (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM seq WHERE n < ${orders}) SELECT n, 1 FROM seq`),
 };

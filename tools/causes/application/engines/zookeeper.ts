@@ -44,6 +44,7 @@ export const zookeeper: Engine = {
     largeWrite: () => [`create /outbox/sent/${randomUUID()} 100000`],
     oversizedWrite: () => ["set /outbox/state 1300000"],
     refused: () => ["create /outbox/next"],
+    missing: () => ["set /outbox/later 20"],
     oneKey: () => [many(3, () => "get /outbox/state")],
     readEverything: () => [many(10, () => "ls /outbox")],
     openHandles: () => [many(300, () => `watch /outbox/${"reply-".repeat(50)}${randomUUID()}`)],
