@@ -99,9 +99,17 @@ describe("clearing the NOSPACE alarm of a single-member cluster", () => {
     );
   };
 
-  it("is refused with a reason instead of producing an empty plan", () => {
+  it("defragments the member in place, and warns of the pause", () => {
     const snapshot = alone("no-space");
-    expect(codes(clearNoSpaceAlarmRecovery.blockers(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
+    expect(clearNoSpaceAlarmRecovery.blockers(snapshot)).toEqual([]);
+    const { steps, warnings } = clearNoSpaceAlarmRecovery.plan(snapshot, "e1");
+    expect(steps.map(({ title }) => title.code)).toEqual([
+      "etcd/step.compact",
+      "etcd/step.defragment",
+      "etcd/step.disarm",
+    ]);
+    expect(JSON.stringify(steps)).not.toMatch(/majority/i);
+    expect(JSON.stringify(warnings)).toContain("etcd/warning.each-pauses");
   });
 });
 
