@@ -8,6 +8,10 @@ import type { ErrorSeries, KnownPattern, LogMemory } from "../../contract/model/
 import type { LogLine } from "../../contract/model/logs";
 
 const minuteMs = 60_000;
+const maxCheckPerMinute = 180;
+/** The pause between the reads of a log in which clients have just begun to fail, and how long that is kept up. */
+export const followUpMs = 30_000;
+const maxFollowUpAgeMs = 2 * minuteMs;
 
 /** As in `from /10.0.0.3:4100`, `'app'@'10.0.0.3'`, `remoteAddress=/10.0.0.3`, `"remote-addr":"10.0.0.3` and `R:/10.0.0.3`. */
 const clientAddressPattern =
@@ -22,14 +26,21 @@ export function findPeakPerMinute(timesMs: readonly number[]): number {
   return Math.max(0, ...groupBy(timesMs, (atMs) => String(Math.floor(atMs / minuteMs))).map(({ length }) => length));
 }
 
-/** Returns null for errors that are too few to follow, or not far above their usual rate. */
+/**
+ * Returns null for errors that are too few to follow, or not far above their usual rate. PostgreSQL 15 does not count the errors
+ * of a session that has never used a table. So a session's error counts here too, if it is new and too frequent for health checks.
+ */
 export function measureClientErrors(
-  { entries }: EntryGroup<LogLine>,
+  group: EntryGroup<LogLine>,
   known: KnownPattern,
   timesMs: readonly number[],
+  coveredMs: number,
 ): NonNullable<ErrorSeries["clients"]> | null {
-  const spanMs = Math.max(minuteMs, Math.max(...timesMs) - Math.min(...timesMs));
-  const perMinute = (timesMs.length * minuteMs) / spanMs;
+  const { entries, kind } = group;
+  if (kind !== "client-error") return null;
+  const leastMs = Math.min(minuteMs, Math.max(followUpMs, coveredMs));
+  const perMinute = (timesMs.length * minuteMs) / Math.max(leastMs, Math.max(...timesMs) - Math.min(...timesMs));
+  if (!isUncountedClientError(group) && (known.isUsual === true || perMinute < maxCheckPerMinute)) return null;
   const usualPerMinute = known.isUsual ? (known.usualPerMinute ?? minFailuresPerMinute) : 0;
   if (perMinute < Math.max(minFailuresPerMinute, usualPerMinute * usualFailureFactor)) return null;
   return { perMinute, share: null, address: findMainAddress(entries.slice(-timesMs.length)) };
@@ -43,6 +54,13 @@ function findMainAddress(entries: readonly (readonly LogLine[])[]): string | nul
     (address) => address,
   );
   return groups.find(({ length }) => length > entries.length / 2)?.[0] ?? null;
+}
+
+export function awaitsClientErrors({ errors, readAtMs }: LogMemory): boolean {
+  return errors.some(
+    ({ clients, raised, onsetAtMs }) =>
+      clients !== undefined && raised === null && readAtMs - onsetAtMs < maxFollowUpAgeMs,
+  );
 }
 
 export function hasClientErrors({ errors }: LogMemory): boolean {

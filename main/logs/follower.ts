@@ -5,7 +5,7 @@ import type { Finding } from "../../contract/model/health";
 import type { Cluster, Member } from "../../contract/model/inventory";
 import type { LogMemory } from "../../contract/model/log-patterns";
 import { createConcurrencyLimiter } from "../limiter";
-import { addClientShares, hasClientErrors } from "./client-errors";
+import { addClientShares, awaitsClientErrors, followUpMs, hasClientErrors } from "./client-errors";
 import { findRole, noteChange, notePoll, type Disturbances, type Poll } from "./disturbances";
 import { listLogFindings } from "./findings";
 import { raiseErrors } from "./raise";
@@ -89,6 +89,8 @@ export function createLogFollower(deps: FollowerDeps): LogFollower {
     const growth = await deps.readGrowth(cluster, { member, role }, memory);
     for (const atMs of growth?.restartsAtMs ?? [])
       followed.disturbances = noteChange(followed.disturbances, atMs, atMs);
+    if (growth !== null && awaitsClientErrors(growth.memory))
+      followed.nextReadsAtMs.set(name, deps.monotonicMs() + followUpMs);
     if (growth !== null) return weighClientErrors(cluster, growth.memory);
     // A log may be missing for a moment while it is rotated, so it is looked for once more.
     if (memory?.cursor != null) return { ...memory, cursor: null };

@@ -35,7 +35,7 @@ export function learnPatterns(memory: Learnt, read: LogRead): Learnt {
     if (known === undefined) continue;
     patterns.set(group.id, known);
     if (laterMs.length === 0) continue;
-    const clients = isUncountedClientError(group) ? measureClientErrors(group, known, laterMs) : null;
+    const clients = measureClientErrors(group, known, laterMs, read.readAtMs - read.sinceMs);
     if (clients !== null || (group.kind === "error" && known.isUsual === undefined))
       errors.set(group.id, { ...extendSeries(errors.get(group.id), group, laterMs), ...(clients && { clients }) });
   }

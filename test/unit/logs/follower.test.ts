@@ -180,6 +180,12 @@ describe.skipIf(process.platform !== "linux")("following logs", { timeout: 60_00
       expect(await flood(site, 190, 120, text)).toMatchObject([{ level: "watch", facts: { effect: "clients" } }]);
     });
 
+    it("include those of a session that no counter has, within two minutes, if they are more than checks make", async () => {
+      const site = Object.assign(await startSite(), { requestsPerMinute: 1_000 });
+      const text = "mailer@shop ERROR:  permission denied for table outbox";
+      expect(await flood(site, 130, 300, text)).toMatchObject([{ level: "watch", facts: { effect: "clients" } }]);
+    });
+
     it("count at five times their usual rate", async () => {
       const site = Object.assign(createSite(), { requestsPerMinute: 300 });
       for (let count = 0; count < 12; count += 1) site.log(refusal);
