@@ -9,6 +9,7 @@ const activityFindings: readonly string[] = [
   "assess/RequestsSlow",
   "assess/RequestsFailing",
   "assess/RollbacksRose",
+  "assess/WritesFailing",
   "assess/Overloaded",
 ] satisfies MessageCode[];
 

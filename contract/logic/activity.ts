@@ -71,8 +71,10 @@ export function mergeSpans(spans: readonly ActivitySpan[]): ActivitySpan {
     requests: sumKnown(spans, (one) => one.requests),
     busyMs: sumKnown(spans, (one) => one.busyMs),
     writtenRows: sumIfAllKnown(spans, (one) => one.writtenRows),
+    connections: sumKnown(spans, (one) => one.connections) ?? undefined,
+    refusedLogins: sumKnown(spans, (one) => one.refusedLogins) ?? undefined,
     sightedRequests: sumKnown(spans, (one) => one.sightedRequests) ?? undefined,
-    responseMs: mergeResponseTimes(spans.filter(({ responseMs }) => responseMs !== undefined)),
+    responseMs: mergeResponseTimes(spans),
     failures: hasFailures ? mergeFailures(spans.flatMap((one) => one.failures ?? [])) : null,
     ...(caches.length > 0 && {
       cache: { reads: sumBy(caches, (one) => one.reads), misses: sumBy(caches, (one) => one.misses) },
@@ -138,7 +140,8 @@ function mergeLatencies(rows: readonly ClientLatency[]): ClientLatency[] {
   });
 }
 
-function mergeResponseTimes(spans: readonly ActivitySpan[]): number | undefined {
+export function mergeResponseTimes(all: readonly ActivitySpan[]): number | undefined {
+  const spans = all.filter(({ responseMs }) => responseMs !== undefined);
   const logSum = sumBy(spans, ({ responseMs = 0, observedMs }) => Math.log(Math.max(0.001, responseMs)) * observedMs);
   return spans.length === 0 ? undefined : Math.exp(logSum / sumBy(spans, (one) => one.observedMs));
 }

@@ -100,6 +100,9 @@ export const activitySpanSchema = z.object({
   failures: z.array(failureCountSchema).nullable(),
   /** The rows that the clients have inserted, changed or deleted. */
   writtenRows: z.number().optional(),
+  /** The new connections, and the logins that the server has denied. Neither are requests. */
+  connections: z.number().optional(),
+  refusedLogins: z.number().optional(),
   /** How many requests the samples prove that the server would count if they succeeded. */
   sightedRequests: z.number().optional(),
   /** How long Evenkeel typically waited for the counters, including the network. */

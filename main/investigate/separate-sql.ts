@@ -1,7 +1,7 @@
 // Keeps the SQL of investigations off the connections that the polls use.
 import { createConcurrencyLimiter, type ConcurrencyLimiter } from "../limiter";
 import type { MysqlCall, PostgresCall } from "../probe/probe";
-import { ServiceProtocolError } from "../probe/wire-error";
+import { isLockTableFull, ServiceProtocolError } from "../probe/wire-error";
 import type { ServiceClient } from "../probe/wire/wire";
 import type { HostSshClient } from "../ssh/access";
 
@@ -26,7 +26,9 @@ export function withSeparateSql(wire: ServiceClient): ServiceClient {
         return await wire.call(access, { ...call, endsSession: true }, deadlineMs, maxBytes);
     } catch (error) {
       const kind = error instanceof ServiceProtocolError ? error.kind : null;
-      if (kind !== "login-refused" && kind !== "too-many-clients") throw error;
+      const isFull =
+        kind === "too-many-clients" || (error instanceof ServiceProtocolError && isLockTableFull(error.facts));
+      if (kind !== "login-refused" && !isFull) throw error;
       if (kind === "login-refused") refusedLogins.add(login);
     }
     return wire.call(access, limitOnServer(call), deadlineMs, maxBytes);

@@ -51,3 +51,8 @@ export class ServiceProtocolError extends Error {
     return createMessage(`wire/${this.kind}`, this.facts);
   }
 }
+
+/** Judges the facts of a PostgreSQL error. Even a login needs a lock. The code alone also stands for a process that lacks memory. */
+export function isLockTableFull({ code, problem }: Readonly<Record<string, unknown>>): boolean {
+  return code === "53200" && problem === "out of shared memory";
+}

@@ -23,13 +23,14 @@ export function assessRefusing(
   member: string,
   code: MessageCode,
   problem: string,
+  facts: Readonly<Record<string, string>> = {},
 ): Assessment {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => {
     const members = replayCase(opened, name).map((one) => {
       if (one.memberConfig.member !== member) return one;
-      const reason = createMessage(code, { service: opened.id, node: one.memberConfig.node, problem });
+      const reason = createMessage(code, { service: opened.id, node: one.memberConfig.node, problem, ...facts });
       const probes = opened.probes(one.memberConfig);
       const readings = Object.entries(one.readings).map(([probe, reading]: [string, Reading<unknown>]) => {
         const isWire = ["postgres", "redis"].includes(probes[probe]?.ask.kind ?? "");

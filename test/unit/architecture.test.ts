@@ -131,6 +131,7 @@ const openSharedModules = {
     "check-exit",
     "check-host",
     "check-job-log",
+    "check-client-errors",
     "check-link",
     "check-logs",
     "check-new-errors",

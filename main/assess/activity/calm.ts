@@ -23,6 +23,7 @@ export interface Calm {
   readonly failedPerSecond: number;
   /** Null if the server does not count them. */
   readonly writtenRowsPerSecond: number | null;
+  readonly refusedLoginsPerSecond: number | null;
   /** The clients that were connected most of the time, and at work if the engine can tell. */
   readonly regularClients: ReadonlySet<string>;
 }
@@ -33,6 +34,7 @@ export const minCalmRequests = 20;
 /** Fewer sessions than this are chance hits of the sampling. */
 export const minActiveSessions = 0.5;
 const maxCalmSpans = 12;
+const connectionSurge = { minPerSecond: 5, factor: 3 };
 
 /** Selects the last polled hour without a finding from spans that are ordered by time. */
 export function selectCalm(spans: readonly ActivitySpan[]): ActivitySpan[] {
@@ -74,6 +76,7 @@ export function describeCalm(all: readonly ActivitySpan[], minObservedMs = minCa
     servedPerSecond: findMedian(spans, getServedPerSecond) ?? 0,
     failedPerSecond: findMedian(spans, getFailedPerSecond) ?? 0,
     writtenRowsPerSecond: findMedian(spans, getWrittenRowsPerSecond),
+    refusedLoginsPerSecond: findMedian(spans, getRefusedLoginsPerSecond),
     regularClients: new Set(total.clients.filter((client) => isRegular(client, spans, total))),
   };
 }
@@ -133,4 +136,16 @@ export function getServedPerSecond(span: ActivitySpan): number {
 
 export function getWrittenRowsPerSecond({ writtenRows, observedMs }: ActivitySpan): number | null {
   return writtenRows === undefined ? null : (writtenRows * 1_000) / Math.max(1, observedMs);
+}
+
+export function getRefusedLoginsPerSecond({ refusedLogins, observedMs }: ActivitySpan): number | null {
+  return refusedLogins === undefined ? null : (refusedLogins * 1_000) / Math.max(1, observedMs);
+}
+
+/** Returns the rate of new connections if it has tripled, and is more than a few health checks make. */
+export function findConnectionSurge(span: ActivitySpan, calm: ActivitySpan): { rate: number; calmRate: number } | null {
+  if (span.connections === undefined || calm.connections === undefined) return null;
+  const rate = (span.connections * 1_000) / span.observedMs;
+  const calmRate = (calm.connections * 1_000) / calm.observedMs;
+  return rate >= Math.max(connectionSurge.minPerSecond, calmRate * connectionSurge.factor) ? { rate, calmRate } : null;
 }

@@ -18,7 +18,7 @@ import type {
   TableRow,
   WaitKind,
 } from "../../../contract/model/activity";
-import { minActiveSessions, minCalmRequests } from "./calm";
+import { findConnectionSurge, minActiveSessions, minCalmRequests } from "./calm";
 
 export interface Periods {
   readonly calm: ActivitySpan;
@@ -34,6 +34,7 @@ const mainShare = 0.4;
 const riseFactor = 3;
 const minScannedRowsPerSecond = 20_000;
 const minRowsPerScan = 1_000;
+const reconnects = { maxRequestsEach: 5, minShareOfRequests: 0.5, plainPerSecond: 50 };
 const minDeadRows = 10_000;
 const namedWaits = ["commit", "disk", "contention", "network"] as const;
 /** A statement that runs throughout the minute before a finding has twice this mean age, and is long in nearly every sample. */
@@ -68,6 +69,7 @@ const explanations: readonly Explanation[] = [
     findHeavyClient,
     findFullScans,
     findCacheMisses,
+    findReconnects,
     findNewTarget,
     findMoreRequests,
     findProcessorRival,
@@ -321,6 +323,16 @@ function isMixChanged({ calm, period }: Periods): boolean {
   if (!main?.busyMs || !calm.operations.some(({ kind }) => kind === main.kind)) return false;
   const usual = calm.operations.find((row) => getOperationKey(row) === getOperationKey(main));
   return usual === undefined || main.requests / period.observedMs < (1.2 * usual.requests) / calm.observedMs;
+}
+
+/** A pool that grows under load opens few connections for the requests that it adds. A few beside many requests load nothing. */
+function findReconnects({ calm, period }: Periods): Message | null {
+  const surge = findConnectionSurge(period, calm);
+  if (surge === null) return null;
+  const [added, calmRequests] = [surge.rate - surge.calmRate, getRequestsPerSecond(calm) ?? 0];
+  const isEachBrief = (getRequestsPerSecond(period) ?? 0) - calmRequests <= added * reconnects.maxRequestsEach;
+  const isLoad = added >= Math.min(reconnects.plainPerSecond, calmRequests * reconnects.minShareOfRequests);
+  return isEachBrief && isLoad ? createMessage("assess/cause.reconnects", surge) : null;
 }
 
 function findMoreRequests(periods: Periods): Message | null {

@@ -44,6 +44,14 @@ export function isFailing(span: ActivitySpan, calm: Calm | null, window = span):
   return (exceeds(span, errors, null) || exceeds(span, errors, calm.errorShare)) && hasVictim(span, calm, window);
 }
 
+/** The error of an open finding is known to be no health check's, so it counts below their rate too. */
+export function keepsFailing(span: ActivitySpan, calm: Calm, error: unknown): boolean {
+  const listOwn = (of: ActivitySpan): FailureCount[] => listErrors(of).filter(({ kind }) => kind === error);
+  const usualPerSecond = getCountPerSecond(calm.total, listOwn(calm.total));
+  const hasRisen = getCountPerSecond(span, listOwn(span)) >= usualPerSecond * usualFailureFactor;
+  return error !== unnamedError && hasRisen && exceeds(span, listOwn(span), calm.errorShare);
+}
+
 /**
  * Errors that were as frequent in calm hurt nobody new, whatever their share has become. Those that are as rare as health checks
  * count only if they can be work that used to succeed.

@@ -9,6 +9,7 @@ import type { EngineMember } from "../../engine/api/member";
 import type { DetectedProblem, HealthRule } from "../../engine/api/rules";
 import { getTimeWithUnfinishedMs } from "./calm";
 import type { ServerHistory } from "./history";
+import type { Refusals } from "./refusals";
 import type { Verdict } from "./verdict";
 
 export interface JudgedServer {
@@ -45,6 +46,8 @@ export const activityRules: readonly HealthRule<readonly JudgedServer[]>[] = [
   createRule("assess/RequestsFailing", "degraded", describeFailures),
   createRule("assess/RequestsSlow", "degraded", describeSlowness),
   createRule("assess/RollbacksRose", "watch", ({ verdict: { doubtful } }) => doubtful && { facts: doubtful }),
+  createRule("assess/LoginsFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedLogins)),
+  createRule("assess/WritesFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedWrites)),
   createRule("assess/Overloaded", "watch", ({ verdict: { overloaded } }) => overloaded && { facts: overloaded }),
 ];
 
@@ -67,6 +70,12 @@ function describeFailures({ server, verdict: { failing } }: JudgedServer): Descr
   };
   const traits = "remedy" in facts ? (["states-cause"] as const) : [];
   return { facts, traits, level: failing.isSevere ? "critical" : "degraded" };
+}
+
+function describeRefusals(refusals: Refusals | undefined): Description | undefined {
+  if (refusals === undefined) return undefined;
+  const { sinceMs, ...facts } = refusals;
+  return { facts: { ...facts, onsetAt: sinceMs } };
 }
 
 function describeExtent({ isStalled, isQueue, victim, comparedAtMs }: NonNullable<Verdict["slow"]>): MessageCode {

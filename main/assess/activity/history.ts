@@ -5,7 +5,8 @@ import { calmMs, describeCalm, extendCalm, selectCalm, type Calm } from "./calm"
 import { markerLeadMs } from "./causes";
 import { attributeFailures, isFailing, mayBeFailing } from "./failing";
 import { describeChange, type Change } from "./markers";
-import { isSlower } from "./slow";
+import { measureLogins, measureWrites, stepRateShare } from "./refusals";
+import { isSlower, isSurge } from "./slow";
 import { getDurationMs, judge, takeLast, windowMs, type Situation, type Verdict } from "./verdict";
 
 export interface ServerHistory extends Pick<Situation, "steps" | "episode" | "calm" | "calmSpans" | "markers"> {
@@ -18,7 +19,10 @@ export interface ServerHistory extends Pick<Situation, "steps" | "episode" | "ca
   readonly verdict: Verdict;
 }
 
-export type Circumstances = Pick<Situation, "logged" | "origins" | "isSerial" | "cpuCount" | "isOneShot">;
+export type Circumstances = Pick<
+  Situation,
+  "logged" | "origins" | "refusedWriteKinds" | "isSerial" | "cpuCount" | "isOneShot"
+>;
 
 export const emptyHistory: ServerHistory = {
   steps: [],
@@ -49,7 +53,10 @@ export function addStep(history: ServerHistory, step: ActivitySpan, circumstance
   const verdict = judge({ ...history, ...circumstances, steps, episode, before: history.verdict });
   const attributed = attributeFailures(step, circumstances.logged, history.calm);
   const isTroubled = verdict.slow !== undefined || verdict.failing !== undefined;
-  const isUnusual = isTroubled || differsFromCalm(attributed, history.calm, circumstances);
+  const isUnusual =
+    isTroubled ||
+    differsFromCalm(attributed, history.calm, circumstances) ||
+    mayOpenRefusals(step, history.calm, verdict, circumstances);
   const unusualMs = isUnusual ? history.unusualMs + step.observedMs : 0;
   const next = {
     ...history,
@@ -70,10 +77,27 @@ function differsFromCalm(
 ): boolean {
   if (isFailing(step, calm)) return true;
   if (calm === null) return false;
+  // A flood that joined the calm in its first steps would be compared with itself.
+  if (isSurge(step, calm)) return true;
   const areRollbacksDeliberate = logged !== null && logged.problem === null;
   return (
     isSlower(step, { calm, isSerial, cpuCount, isOpen: false }) || (!areRollbacksDeliberate && mayBeFailing(step, calm))
   );
+}
+
+/** Refusals stay out of the calm only until they are reported. They may go on for days, and delay nobody else. */
+function mayOpenRefusals(
+  step: ActivitySpan,
+  calm: Calm | null,
+  { refusedLogins, refusedWrites }: Verdict,
+  { refusedWriteKinds }: Circumstances,
+): boolean {
+  if (calm === null) return false;
+  const measures = [
+    ...(refusedLogins === undefined ? [measureLogins(calm)] : []),
+    ...(refusedWrites === undefined ? [measureWrites(calm, refusedWriteKinds)] : []),
+  ];
+  return measures.some((measure) => measure(step, undefined, stepRateShare) !== null);
 }
 
 /** The calm is described again only when it has grown by a tenth or two minutes, because that costs more than the rest of a step. */

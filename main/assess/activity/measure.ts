@@ -26,6 +26,8 @@ export interface Meter {
   readonly catalogue: ValueReading<ObjectCatalogue> | undefined;
   /** Evenkeel's requests that the counters did not show yet. PostgreSQL publishes a session's counts up to ten seconds late. */
   readonly ownRequestsDue: number;
+  readonly connectionCount: number | undefined;
+  readonly deniedLoginCount: number | undefined;
 }
 
 export interface Measurement {
@@ -53,6 +55,8 @@ export function measure(
     operations: (server.operations ?? []).map((reading, at) => keepValue(reading, before?.operations[at])),
     catalogue: keepValue(server.catalogue, before?.catalogue),
     ownRequestsDue: 0,
+    connectionCount: server.connectionCount,
+    deniedLoginCount: server.deniedLoginCount,
   };
   if (before === null || !isContinuous(before.counters, counters, maxGapMs)) return { meter, span: null };
 
@@ -67,6 +71,8 @@ export function measure(
     observedMs,
     requests,
     responseMs: counters.evidence.tookMs,
+    connections: subtract(before.connectionCount, meter.connectionCount) ?? undefined,
+    refusedLogins: subtract(before.deniedLoginCount, meter.deniedLoginCount) ?? undefined,
     ...subtractCounters(earlier, counters.value),
     ...weighSample(server, startMs, observedMs),
     ...subtractTables(before.catalogue, meter.catalogue),

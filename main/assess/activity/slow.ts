@@ -3,11 +3,12 @@ import {
   getActiveSessions,
   getOperationKey,
   getRequestsPerSecond,
+  mergeResponseTimes,
   rankBy,
   sumBy,
 } from "../../../contract/logic/activity";
 import type { ActivitySpan, OperationRow, SessionRow } from "../../../contract/model/activity";
-import { getTimeWithUnfinishedMs, minActiveSessions, minCalmRequests, type Calm } from "./calm";
+import { findConnectionSurge, getTimeWithUnfinishedMs, minActiveSessions, minCalmRequests, type Calm } from "./calm";
 
 export interface Comparison {
   readonly calm: Calm;
@@ -93,7 +94,21 @@ function findSurgeQueue(span: ActivitySpan, { calm, isOpen }: Comparison): Slowd
   const getCores = ({ programs }: ActivitySpan): number =>
     sumBy(programs, ({ isServer, cpuCores }) => (isServer ? (cpuCores ?? 0) : 0));
   const isWorkingMore = getCores(span) >= Math.max(minSurgeCores, getCores(calm.total) * factor);
-  return isWorkingMore || getRateShare(span, calm) >= factor ? { victim: null, timeMs, calmMs, isQueue: true } : null;
+  return isWorkingMore || isSurge(span, calm, factor) ? { victim: null, timeMs, calmMs, isQueue: true } : null;
+}
+
+/** Returns true if far more requests or connections arrive than in calm. */
+export function isSurge(span: ActivitySpan, calm: Calm, factor = limits.toOpen.factor): boolean {
+  return getRateShare(span, calm) >= factor || findConnectionSurge(span, calm.total) !== null;
+}
+
+/** A step has only two of Evenkeel's own requests, which may both find the queue empty. A surge gets the minute's time instead. */
+export function evenOutResponses(steps: readonly ActivitySpan[], calm: Calm): readonly ActivitySpan[] {
+  const surging = steps.filter((step) => isSurge(step, calm));
+  const responseMs = mergeResponseTimes(surging) ?? 0;
+  return steps.map((step) =>
+    surging.includes(step) && (step.responseMs ?? Infinity) < responseMs ? { ...step, responseMs } : step,
+  );
 }
 
 function isOnlyClient(span: ActivitySpan, name: string | null): boolean {

@@ -7,8 +7,16 @@ import { unnamedError } from "../../engine/api/activity";
 import { getShare, listErrors, type Calm } from "./calm";
 import { findLikelyCause, hasLostIndex, omitWait } from "./causes";
 import { findCreep } from "./creep";
-import { attributeFailures, haveRollbacksRisen, isFailing, plainShare, type LoggedErrors } from "./failing";
-import { findVictim, getRateShare, isOverloaded, isSlower, type Slowdown } from "./slow";
+import {
+  attributeFailures,
+  haveRollbacksRisen,
+  isFailing,
+  keepsFailing,
+  plainShare,
+  type LoggedErrors,
+} from "./failing";
+import { measureLogins, measureWrites, stepRateShare, type RefusalMeasure, type Refusals } from "./refusals";
+import { evenOutResponses, findVictim, getRateShare, isOverloaded, isSlower, type Slowdown } from "./slow";
 
 interface Trouble {
   readonly sinceMs: number;
@@ -30,6 +38,8 @@ export interface Verdict {
   readonly failing?: (Trouble & { readonly share: number }) | undefined;
   /** Rollbacks rose, and the log that could tell them from errors is unreadable. */
   readonly doubtful?: { readonly share: number; readonly calmShare: number } | undefined;
+  readonly refusedLogins?: Refusals | undefined;
+  readonly refusedWrites?: Refusals | undefined;
   readonly overloaded?: { readonly sessions: number; readonly cpuCount: number } | undefined;
   /** Set if requests are slower, but nobody suffers. */
   readonly isBatch?: boolean;
@@ -46,6 +56,7 @@ export interface Situation {
   readonly origins: readonly ActivitySpan[];
   readonly markers: readonly ActivityMarker[];
   readonly logged: LoggedErrors | null;
+  readonly refusedWriteKinds: readonly string[];
   readonly isSerial: boolean;
   readonly cpuCount: number | null;
   readonly isOneShot: boolean;
@@ -59,16 +70,26 @@ const recoveryMs = 28_000;
 const noticedWithinMs = 150_000;
 const minErrors = 8;
 const slight = { addedMs: 50, rateShare: 0.5 };
+/** After this long, refusals have become usual. */
+const maxRefusalAgeMs = 3 * 86_400_000;
 const severe = { rateShare: 0.1, timeMs: 1_000 };
 
 export function judge(situation: Situation): Verdict {
   const slowness = judgeSlowness(situation);
   const slow = slowness.slow ?? judgeCreep(situation);
   const failing = judgeFailures(situation);
+  const { calm, refusedWriteKinds, before } = situation;
   return {
     ...slowness,
     slow,
     failing,
+    ...(calm !== null && {
+      refusedLogins: judgeRefusals(situation, measureLogins(calm), before.refusedLogins),
+      refusedWrites:
+        failing === undefined
+          ? judgeRefusals(situation, measureWrites(calm, refusedWriteKinds), before.refusedWrites)
+          : undefined,
+    }),
     doubtful: failing === undefined ? judgeRollbacks(situation) : undefined,
     overloaded: slow === undefined ? judgeOverload(situation) : undefined,
   };
@@ -101,8 +122,9 @@ function findLasting(
 }
 
 function judgeSlowness(situation: Situation): Verdict {
-  const { steps, calm, markers, isSerial, cpuCount, before } = situation;
+  const { calm, markers, isSerial, cpuCount, before } = situation;
   if (calm === null) return {};
+  const steps = evenOutResponses(situation.steps, calm);
   const open = before.slow;
   const comparison = { calm, isSerial, cpuCount, isOpen: open !== undefined };
   // A second of readings cannot show that requests are slow for good.
@@ -190,8 +212,12 @@ function judgeFailures({ steps, calm, logged, markers, isOneShot, before }: Situ
   // Merging the steps costs more than the rest of a verdict.
   const minute = steps.some(({ failures }) => (failures ?? []).length > 0) ? mergeSpans(steps) : undefined;
   const window = { steps: steps.map((step) => attributeFailures(step, logged, calm, minute)), isOneShot };
-  const period = findLasting(window, open !== undefined, (step) =>
-    isFailing(step, isOneShot && !open ? null : calm, minute),
+  const period = findLasting(
+    window,
+    open !== undefined,
+    (step) =>
+      isFailing(step, isOneShot && !open ? null : calm, minute) ||
+      (calm !== null && open !== undefined && keepsFailing(step, calm, open.cause?.facts["error"])),
   );
   if (period === null) return undefined;
   const errors = rankBy(listErrors(period), ({ count }) => count);
@@ -225,6 +251,23 @@ function judgeRollbacks({ steps, calm, logged, before }: Situation): Verdict["do
     haveRollbacksRisen(step, calm),
   );
   return period === null ? undefined : { share: getShare(period, period.failures ?? []), calmShare: calm.failureShare };
+}
+
+function judgeRefusals(
+  { steps }: Situation,
+  measure: RefusalMeasure,
+  open: Refusals | undefined,
+): Refusals | undefined {
+  const isOpen = open !== undefined;
+  const period = findLasting(
+    { steps, isOneShot: false },
+    isOpen,
+    (step) => measure(step, open, stepRateShare) !== null,
+  );
+  const measured = period && measure(period, open, isOpen ? stepRateShare : 1);
+  if (period === null || measured === null) return undefined;
+  const sinceMs = open?.sinceMs ?? period.startMs;
+  return period.startMs - sinceMs > maxRefusalAgeMs ? undefined : { ...measured, sinceMs };
 }
 
 /** A true calm can tell a victim from a batch, so this is only for a server that was overloaded from the first poll. */

@@ -31,6 +31,10 @@ export interface ServerActivity {
   /** Each reading has the cumulative counters of at most a few hundred operations. */
   readonly operations?: readonly Reading<OperationCounters>[];
   readonly catalogue?: Reading<ObjectCatalogue>;
+  /** The cumulative number of connections that the server has accepted. */
+  readonly connectionCount?: number | undefined;
+  /** The cumulative number of logins that it has denied. A connection that ends before its login, as that of a port check does, is none. */
+  readonly deniedLoginCount?: number | undefined;
   /** How clients log in. A leader is then checked for refused logins. */
   readonly access?: ClientAccess;
   /** What an extension, grant or setting would add. */
@@ -40,10 +44,12 @@ export interface ServerActivity {
    * that a line reports to a client, without values, or null.
    */
   readonly parseLoggedError?: (line: string) => string | null;
-  /** Returns true if a line of that log names an account that none of these clients has. */
+  /** Returns true if a line of that log can be that of a health check: none of these clients has its account, and it refuses no data. */
   readonly isOfOtherClient?: (line: string, clients: readonly string[]) => boolean;
   /** The kind of failure under which the server counts deadlocks. */
   readonly deadlockKind?: string;
+  /** The kinds of failure that may be deliberate, but refuse a client's write, such as a duplicate key. Many new ones are a warning. */
+  readonly refusedWriteKinds?: readonly string[];
   /** Set if those errors are only in the file that the server lists as its current log. */
   readonly logsToListedFile?: boolean;
   /**

@@ -20,15 +20,14 @@ export function listCassandraActivity({ nodes }: CassandraSnapshot): readonly Se
     const tables = compareReadings(previous && sumTableRequests(previous), sumTableRequests(readings), (before, now) =>
       sumGrowthByOwner("table", before, now, (table) => table),
     );
+    const refusedCount = readings.jvm.kind === "value" ? readings.jvm.value.clients.refusedLoginCount : undefined;
     return {
       member,
       unit: "request",
       programs: ["java"],
       ...describeIncrease(compareReadings(previous?.jvm, readings.jvm, compareRequests), tables),
-      access: {
-        servesInEveryRole: true,
-        refusedCount: readings.jvm.kind === "value" ? readings.jvm.value.clients.refusedLoginCount : undefined,
-      },
+      deniedLoginCount: refusedCount,
+      access: { servesInEveryRole: true, refusedCount },
       notes: [createMessage("cassandra/activity.note")],
     };
   });

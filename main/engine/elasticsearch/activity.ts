@@ -32,6 +32,7 @@ export function listSearchActivity(snapshot: SearchSnapshot): readonly ServerAct
       member,
       unit: "request",
       programs: ["java"],
+      refusedWriteKinds: ["index_failed"],
       ...describeIncrease(compareReadings(previous?.stats, stats, compareWork), ...indices),
       notes: [
         createMessage("elasticsearch/activity.note"),

@@ -46,6 +46,7 @@ export function listHbaseActivity({ servers }: HbaseSnapshot): readonly ServerAc
       unit: "request",
       programs: ["java"],
       ...describeIncrease(work, ...tables),
+      deniedLoginCount: getValue(calls)?.refusedLoginCount,
       access: {
         servesInEveryRole: true,
         refusedCount: getValue(calls)?.refusedLoginCount,

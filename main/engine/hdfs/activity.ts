@@ -33,13 +33,16 @@ export function listHdfsActivity({ nameNodes }: HdfsSnapshot): readonly ServerAc
       listUsers(now, account, elapsedMs),
     );
     const lacksUsers = answer.kind === "value" && answer.value.clientCalls.topUsers === null;
+    const refusedCount =
+      answer.kind === "value" ? (answer.value.clientCalls.refusedLoginCount ?? undefined) : undefined;
     return {
       member,
       unit: "request",
       programs: ["java"],
       ...describeIncrease(compareReadings(answerBefore, answer, compareCalls), users),
+      deniedLoginCount: refusedCount,
       access: {
-        refusedCount: answer.kind === "value" ? (answer.value.clientCalls.refusedLoginCount ?? undefined) : undefined,
+        refusedCount,
         refusalAdvice: "access/refusal.hadoop.remedy",
       },
       notes: [createMessage("hdfs/activity.note"), ...(lacksUsers ? [createMessage("hdfs/activity.no-users")] : [])],

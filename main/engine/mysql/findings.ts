@@ -7,6 +7,8 @@ import { checkLogs } from "../shared/investigate/check-logs";
 import { acknowledgementChecks, checkLostSource, exitChecks, memberChecks, receiverChecks } from "./diagnostics";
 import { checkNewLogErrors } from "../shared/investigate/check-new-errors";
 import { damagedTableSign } from "./investigate/damaged-table";
+import { checkClientErrors } from "../shared/investigate/check-client-errors";
+import { checkAccountLimits } from "./investigate/account-limits";
 import { checkBlockedHosts } from "./investigate/blocked-hosts";
 import {
   checkApplierWork,
@@ -252,6 +254,7 @@ const own: EngineFindings<keyof typeof messages, MysqlSnapshot> = {
 
   // What differs here for the shared and the common findings.
   "assess/RequestsSlow": { checks: [checkStatistics(readTableStatistics)] },
+  "assess/LoginsFailing": { checks: [checkClientErrors, checkAccountLimits] },
   "access/LoginsRefused": { checks: [checkBlockedHosts] },
   "logs/NewError": { checks: [checkNewLogErrors([damagedTableSign])] },
   "backup/Failed": { checks: [checkBackupJob] },

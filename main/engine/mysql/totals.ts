@@ -8,7 +8,13 @@ import { convertReading } from "../api/activity";
 import { readClientConnections, readClientTraffic } from "../shared/load/client-sockets";
 import { sampleCounterRates } from "../shared/load/load-table";
 import { parseNamedAmounts } from "../shared/load/sql";
-import { describeConnections, divideReading, listOldestOfEach, rankReading } from "../shared/load/totals";
+import {
+  describeConnections,
+  divideReading,
+  listOldestOfEach,
+  rankReading,
+  readSendersOfQueue,
+} from "../shared/load/totals";
 import { createStatisticsReader } from "../shared/load/table-statistics";
 import { isClient } from "./activity/sample";
 import { readTableStatistics } from "./activity/statistics";
@@ -39,6 +45,10 @@ WHERE PROCESSLIST_HOST IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 1000`;
 const errorsStatement = `SELECT CONCAT(USER, '@', HOST) AS name, SUM(SUM_ERRORS) AS amount
 FROM performance_schema.events_statements_summary_by_account_by_event_name WHERE USER IS NOT NULL AND HOST IS NOT NULL AND SUM_ERRORS > 0
 GROUP BY 1 ORDER BY 2 DESC LIMIT 1000`;
+
+/** The cache has no row for a local client, and none at all with `skip_name_resolve`. */
+const deniedLoginsStatement = `SELECT IP AS name, COUNT_AUTHENTICATION_ERRORS + COUNT_MAX_USER_CONNECTIONS_ERRORS AS amount
+FROM performance_schema.host_cache WHERE LAST_ERROR_SEEN > NOW() - INTERVAL 1 MINUTE ORDER BY 2 DESC LIMIT 1000`;
 
 type Reader = (inquiry: PartsInquiry<MysqlSnapshot>, server: MysqlServer) => Promise<readonly Breakdown[]>;
 
@@ -105,10 +115,18 @@ const readErrors = bind(async (inquiry, { member, memberConfig, lastState }) => 
   return [divideReading(title, "per-second", parts)];
 });
 
+const readDeniedLogins = bind(async ({ read }, server) => {
+  const title = createMessage("parts/failed-logins", { member: server.member });
+  if (server.lastState?.hasPerformanceSchema === false) return [{ title, reason: needsInstruments }];
+  return [divideReading(title, "count", await read(createPartsProbe(server, deniedLoginsStatement, toNamedAmount)))];
+});
+
 export const totals: EngineTotals<keyof typeof messages, MysqlSnapshot> = {
+  "assess/LoginsFailing": [readDeniedLogins, readConnections],
   "assess/RequestsFailing": [readErrors, readClientTraffic, readRecentClients, "failures"],
-  "assess/RequestsSlow": [createStatisticsReader(readTableStatistics), readTransactions, "work"],
+  "assess/RequestsSlow": [createStatisticsReader(readTableStatistics), readTransactions, readSendersOfQueue, "work"],
   "assess/RollbacksRose": [readErrors, readClientTraffic, readRecentClients, "failures"],
+  "assess/WritesFailing": [readErrors, readClientTraffic, readRecentClients, "failures"],
   "mysql/ConnectionsNearLimit": [readConnections],
   "mysql/ConnectionsUsedUp": [readConnections],
   "mysql/FlowControl": ["leader-writes"],

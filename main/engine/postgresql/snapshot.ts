@@ -6,7 +6,7 @@ import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
 import type { ServiceManagerState } from "../shared/control/service-manager";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
-import { isOutOfConnections } from "../shared/postgresql-server/health";
+import { isExhausted } from "../shared/postgresql-server/health";
 import type { ArchivingStatus, PreparedTransaction, UnarchivedFile } from "../shared/postgresql-server/probes";
 import type { StaleLogin } from "../shared/postgresql-server/replication-login";
 import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../shared/postgresql-server/slots";
@@ -297,12 +297,12 @@ export function listStandbys({ servers }: PostgresClusterSnapshot): readonly (Po
 }
 
 /**
- * Returns true for a primary that has reached its connection limit. Such a server cannot be queried, so its data
+ * Returns true for a primary that has run out of connections or locks. Such a server cannot be queried, so its data
  * directory is used to tell that it is a primary.
  */
-export function isPrimaryAtConnectionLimit({ state, liveness }: PostgresServerSnapshot): boolean {
+export function isExhaustedPrimary({ state, liveness }: PostgresServerSnapshot): boolean {
   return (
-    isOutOfConnections(state) &&
+    isExhausted(state) &&
     liveness.kind === "value" &&
     !liveness.value.isDirectoryClosed &&
     liveness.value.standbyMark === null

@@ -5,6 +5,7 @@ import {
   type Findings,
   type FindingTable,
 } from "../api/findings";
+import { checkClientErrors } from "./investigate/check-client-errors";
 import { checkClientPort } from "./investigate/check-client-port";
 import { checkNewLogErrors } from "./investigate/check-new-errors";
 import type messages from "./messages.en.json";
@@ -39,15 +40,21 @@ export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<u
   "assess/FillingUp": { consequences: ["clients-refused eventually"] },
   "assess/InMaintenance": { consequences: [] },
   "assess/LevelShifted": { consequences: [] },
+  "assess/LoginsFailing": { traits: ["measured"], consequences: [], checks: [checkClientErrors] },
   "assess/MembersDisagree": { consequences: [] },
   "assess/NoSuccessor": { consequences: ["clients-refused on-failure"] },
   "assess/OddFigure": { consequences: [] },
   "assess/OddTogether": { consequences: [] },
   "assess/Overloaded": { traits: ["measured"], consequences: [] },
-  "assess/RequestsFailing": { traits: ["measured"], consequences: ["some-clients-refused now"], checks: [] },
+  "assess/RequestsFailing": {
+    traits: ["measured"],
+    consequences: ["some-clients-refused now"],
+    checks: [checkClientErrors],
+  },
   "assess/RequestsSlow": { traits: ["measured"], consequences: ["some-clients-refused now"], checks: [] },
   "assess/RollbacksRose": { traits: ["measured"], consequences: [] },
   "assess/ThroughputDropped": { consequences: [] },
+  "assess/WritesFailing": { traits: ["measured"], consequences: [], checks: [] },
   "backup/ChainBroken": { consequences: ["data-lost on-restore"] },
   "backup/Failed": { consequences: ["data-lost on-restore"] },
   "backup/LogGap": { consequences: ["data-lost on-restore"] },

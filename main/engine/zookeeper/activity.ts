@@ -20,6 +20,8 @@ export function listZookeeperActivity({ servers }: EnsembleSnapshot): readonly S
       unit: "request",
       programs: ["java"],
       ...describeIncrease(measureClientWork(server), compare(server, listPaths)),
+      connectionCount:
+        (measured.kind === "value" ? measured.value.number("connection_request_count") : null) ?? undefined,
       blindSpot: lacksCounters ? createMessage("zookeeper/blind.uncounted") : undefined,
       notes: [createMessage(lacksCounters ? "zookeeper/activity.uncounted" : "zookeeper/activity.note")],
     };

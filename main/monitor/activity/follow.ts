@@ -126,6 +126,7 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   const getCircumstances = ({ server, source }: ServerPoll): Circumstances => ({
     logged: log.findLatest(),
     origins: origins.spans,
+    refusedWriteKinds: server.refusedWriteKinds ?? [],
     isSerial: server.isSerial === true,
     cpuCount: source.cpuCount,
     isOneShot: !deps.isWatching,

@@ -39,6 +39,15 @@ describe("a server that has run out of connections", () => {
   });
 });
 
+it.each([
+  ["out of shared memory", "postgresql/LockTableFull", "postgresql/NoPrimary"],
+  ["out of memory", "postgresql/ServerNotRead", "postgresql/LockTableFull"],
+])("a PostgreSQL primary that answers “%s” has %s, and not %s", (problem, present, absent) => {
+  const reported = assessRefusing("postgresql", "healthy", "pg-1", "wire/statement-failed", problem, { code: "53200" });
+  expect(listFindingCodes(reported)).toContain(present);
+  expect(listFindingCodes(reported)).not.toContain(absent);
+});
+
 describe("a Redis server that a script blocks", () => {
   it.each([
     ["redis-cluster", "r1", "critical"],

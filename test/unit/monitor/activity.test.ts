@@ -36,6 +36,7 @@ function simulate(traits = {}) {
   });
   onTestFinished(() => store.close().then(() => rmSync(directory, { recursive: true })));
   const sums = { requests: 0, busyMs: 0, errors: 0, rollbacks: 0, own: 0, ownFailures: 0, writtenRows: 0 };
+  const others = { conflicts: 0, connections: 0, deniedLogins: 0 };
   const log = { lines: [], problem: null, readCount: 0 };
   const readLog = () => Promise.resolve({ ...log, readCount: (log.readCount += 1) });
   const follow = (isWatching = true) =>
@@ -51,6 +52,9 @@ function simulate(traits = {}) {
     timeMs = 0.5,
     errors = 0,
     rollbacks = 0,
+    conflicts = 0,
+    connections = 1,
+    deniedLogins = 0,
     own = 0,
     ownFailures = 0,
     tookMs = 10,
@@ -81,6 +85,8 @@ function simulate(traits = {}) {
       writtenRows,
     }))
       sums[name] += 5 * perSecond;
+    for (const [name, perSecond] of Object.entries({ conflicts, connections, deniedLogins }))
+      others[name] += 5 * perSecond;
     for (let ago = logs ? 5 * logRate : 0; ago > 0; ago -= 1)
       log.lines.push({ at: nowMs - (ago * 1_000) / logRate, text: logs });
     const evidence = { id: "e", takenAt: nowMs, tookMs, ownRequests: sums.own, ownFailures: sums.ownFailures };
@@ -91,6 +97,7 @@ function simulate(traits = {}) {
     const failures = [
       { kind: "OOM", count: sums.errors },
       { kind: "ROLLBACK", count: sums.rollbacks, mayBeDeliberate: true },
+      { kind: "conflict", count: others.conflicts, mayBeDeliberate: true },
     ];
     const rows = Object.entries(commands ?? {}).map(([name, [perSecond, ms, failed = 0]]) => ({
       kind: "command",
@@ -110,6 +117,9 @@ function simulate(traits = {}) {
         countsOwnRequests: true,
         parseLoggedError,
         isOfOtherClient,
+        refusedWriteKinds: ["conflict"],
+        connectionCount: others.connections,
+        deniedLoginCount: others.deniedLogins,
         ...traits,
       },
       counters: read({ ...sums, failures }),
@@ -196,6 +206,21 @@ describe("slow requests", () => {
     ]);
   });
 
+  it("notice a flood although some of Evenkeel's own requests find the queue empty", async () => {
+    const server = await afterCalm();
+    let findings;
+    for (let turn = 0; turn < 4; turn += 1) {
+      await server.run(10, { rate: 2_000, tookMs: 20 });
+      findings = await server.run(20, { rate: 2_000, tookMs: 200 });
+    }
+    expect(findings).toMatchObject([{ facts: { likelyCause: "assess/cause.more-requests", calmRate: 100 } }]);
+  });
+
+  it("are not put down to a few new connections", async () => {
+    const [{ facts }] = await (await afterCalm()).run(60, { ...slow, rate: 100, connections: 6 });
+    expect(facts.likelyCause).not.toBe("assess/cause.reconnects");
+  });
+
   it("do not blame the disk while they queue for a processor", async () => {
     const active = [running(null, 2, { what: null }), running(null, 6, { what: null, wait: "commit" })];
     expect(await (await afterCalm()).run(60, { tookMs: 300, active })).toMatchObject([
@@ -205,6 +230,7 @@ describe("slow requests", () => {
 
   it.each([
     ["the network alone", { tookMs: 150 }],
+    ["new connections that delay nobody", { connections: 200, tookMs: 15 }],
     ["a flood that delays nobody", { rate: 2_000, tookMs: 15 }],
   ])("do not call %s slow", async (_, load) => {
     expect(await (await afterCalm()).run(90, load)).toEqual([]);
@@ -225,6 +251,8 @@ describe("slow requests", () => {
       "new-client-statement",
     ],
     ["a flood that the server times as fast as ever", { rate: 2_000, tookMs: 150 }, "degraded", "more-requests"],
+    ["a client that connects for each request", { rate: 160, connections: 60, tookMs: 150 }, "degraded", "reconnects"],
+    ["a pool that grows with its load", { rate: 2_000, connections: 6, tookMs: 150 }, "degraded", "more-requests"],
     ["more requests", { rate: 400, timeMs: 50, active: [running("shop", 20)] }, "degraded", "more-requests"],
     ["slow commits", { ...slow, active: [running("shop", 8, { wait: "commit" })] }, "degraded", "wait-commit"],
   ])("name %s", async (_, load, level, cause) => {
@@ -503,6 +531,62 @@ describe("usual work that stops succeeding", () => {
     const logs = "2027-01-02 10:00:00 UTC [7] shop@shop ERROR:  division by zero";
     expect(levelsOf(await server.run(80, { ...atWork, rate: 10, rollbacks: 1, logs }))).toEqual([
       "RequestsFailing degraded",
+    ]);
+  });
+});
+
+describe("errors that hurt only the client that causes them", () => {
+  const counting = { parseLoggedError: undefined };
+
+  it.each([
+    ["assess/LoginsFailing", { deniedLogins: 2 }, { perSecond: 2, calmPerSecond: 0 }],
+    ["assess/WritesFailing", { rate: 140, conflicts: 40 }, { perSecond: 40, calmPerSecond: 0, error: "conflict" }],
+  ])("are the warning %s for as long as they last", async (code, load, facts) => {
+    const server = await afterCalm({}, counting);
+    expect(await server.run(30, load)).toEqual([]);
+    expect(await server.run(40, load)).toMatchObject([{ code, level: "watch", facts }]);
+    expect(await server.run(7_200, load)).toMatchObject([{ code, facts }]);
+    expect(await server.run(50)).toEqual([]);
+  });
+
+  it.each([
+    ["an occasional duplicate key", { rate: 5 }, { rate: 6, conflicts: 1 }],
+    ["a few conflicts on a busy server", { rate: 5_000 }, { rate: 5_000, conflicts: 50 }],
+    ["an application that has always relied on them", { conflicts: 30 }, { conflicts: 60 }],
+    ["the busy hour of such an application", { conflicts: 20 }, { rate: 1_000, conflicts: 200 }],
+    ["three checks that log in without a password every five seconds", {}, { deniedLogins: 0.6 }],
+    ["many such checks that have always run", { deniedLogins: 4 }, { deniedLogins: 8 }],
+    ["a new check of the port", {}, { connections: 20 }],
+  ])("are not %s", async (_, before, now) => {
+    const server = await afterCalm(before, counting);
+    for (let minute = 0; minute < 5; minute += 1) expect(await server.run(60, now)).toEqual([]);
+  });
+
+  it("stay reported when they have become as rare as a health check's", async () => {
+    const load = (failed) => ({
+      rate: 16 + failed,
+      errors: failed,
+      commands: { get: [16, 0.1], sadd: [failed, 0, failed] },
+    });
+    const server = await afterCalm(load(0), counting);
+    expect(await server.run(70, load(5))).toMatchObject([{ code: "assess/RequestsFailing" }]);
+    expect(await server.run(120, load(2))).toMatchObject([{ code: "assess/RequestsFailing" }]);
+    expect(await server.run(40, load(0))).toEqual([]);
+  });
+
+  it("are not new after a restart of Evenkeel", async () => {
+    const usual = { deniedLogins: 4, conflicts: 30 };
+    const server = await afterCalm(usual, counting);
+    server.restart();
+    expect(await server.run(120, usual)).toEqual([]);
+  });
+
+  it("are no health check's if they refuse data", async () => {
+    const atWork = { latencies: [{ client: "shop", typicalMs: 0.5 }] };
+    const server = await afterCalm({ ...atWork, rate: 10 });
+    const logs = "2027-01-02 10:00:00 UTC [7] mailer@shop ERROR:  index row requires 12016 bytes, maximum size is 8191";
+    expect(await server.run(80, { ...atWork, rate: 12, rollbacks: 2, logs })).toMatchObject([
+      { code: "assess/RequestsFailing" },
     ]);
   });
 });

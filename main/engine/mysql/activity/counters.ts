@@ -11,6 +11,19 @@ import type { MysqlSettings } from "../settings";
 export type Counters = ReadonlyMap<string, number>;
 
 export const unnamedError = "ERROR";
+/** A write that was rolled back, on a server that does not say with which error. Most are duplicate keys. */
+const failedWrite = "ERROR (duplicate key or other failed write)";
+export const refusedWriteKinds = ["ER_DUP_ENTRY", failedWrite];
+/** The server closes the connection before such a packet becomes a statement. */
+const oversizedError = "ER_NET_PACKET_TOO_LARGE";
+/** A wrong, expired or locked login, and an account at its limit. They end no statement. */
+const loginErrors: Readonly<Record<string, number>> = {
+  ER_ACCESS_DENIED_ERROR: 1045,
+  ER_TOO_MANY_USER_CONNECTIONS: 1203,
+  ER_USER_LIMIT_REACHED: 1226,
+  ER_MUST_CHANGE_PASSWORD_LOGIN: 1862,
+  ER_ACCOUNT_HAS_BEEN_LOCKED: 3118,
+};
 const neverWarnings = [
   "ER_BAD_FIELD_ERROR",
   "ER_PARSE_ERROR",
@@ -27,7 +40,7 @@ const deliberateErrors = ["ER_DUP_ENTRY", "ER_SIGNAL_EXCEPTION", "ER_LOCK_NOWAIT
  */
 const namedErrorNumbers = [
   1062, 1644, 3572, 1048, 1054, 1055, 1114, 1142, 1146, 1205, 1213, 1264, 1267, 1064, 1292, 1290, 1305, 1364, 1366,
-  1406, 1449, 1452, 1461, 1467, 3024,
+  1406, 1449, 1452, 1461, 1467, 3024, 1153,
 ];
 
 /** A replica's request for the binary log is one statement, which ends when it disconnects. */
@@ -41,7 +54,7 @@ const instrumentedStatement = `SELECT 'all' AS name, ROUND(SUM(SUM_TIMER_WAIT) /
 const instrumentedStatements = [
   `${instrumentedStatement}
  UNION ALL SELECT ERROR_NAME, NULL, SUM_ERROR_RAISED FROM performance_schema.events_errors_summary_global_by_error
- WHERE ERROR_NUMBER IN (${namedErrorNumbers.join(", ")}) AND (SUM_ERROR_RAISED > 0 OR ERROR_NUMBER = 1062)`,
+ WHERE ERROR_NUMBER IN (${[...namedErrorNumbers, ...Object.values(loginErrors)].join(", ")}) AND (SUM_ERROR_RAISED > 0 OR ERROR_NUMBER = 1062)`,
   instrumentedStatement,
 ] as const;
 
@@ -112,6 +125,13 @@ export function namesErrors(totals: Counters): boolean {
   return totals.has("ER_DUP_ENTRY");
 }
 
+/** `Aborted_connects` includes port checks. Only MySQL 8 and MariaDB 10.4 tell the denied logins from them. */
+export function countDeniedLogins(status: Counters, totals: Counters | null): number | undefined {
+  if (totals !== null && namesErrors(totals)) return sumBy(Object.keys(loginErrors), (name) => totals.get(name) ?? 0);
+  const [abortedCount, earlyCount] = [status.get("Aborted_connects"), status.get("Aborted_connects_preauth")];
+  return abortedCount === undefined || earlyCount === undefined ? undefined : abortedCount - earlyCount;
+}
+
 /** Works out the clients' part of the growth between two readings of the totals and the status counters. */
 export function measureRecentWork(
   now: Counters,
@@ -169,7 +189,9 @@ function countFailedStatements(
 
 /** The counts by error include warnings, as of INSERT IGNORE, so they only divide the number of failed statements. */
 function divideByError(failedCount: number, growth: Counters): FailureCount[] {
-  const raised = [...growth].filter(([name]) => name.startsWith("ER_"));
+  const raised = [...growth].filter(
+    ([name]) => name.startsWith("ER_") && name !== oversizedError && !(name in loginErrors),
+  );
   const certain = raised.filter(([name]) => neverWarnings.includes(name));
   const deliberate = raised.filter(([name]) => deliberateErrors.includes(name));
   const failures: FailureCount[] = [];
@@ -183,7 +205,8 @@ function divideByError(failedCount: number, growth: Counters): FailureCount[] {
   const rolledBack = raised.length === 0 ? Math.min(left, growth.get("Handler_rollback") ?? 0) : 0;
   return [
     ...failures,
-    { kind: "ROLLBACK", count: rolledBack, mayBeDeliberate: true },
+    { kind: oversizedError, count: growth.get(oversizedError) ?? 0 },
+    { kind: failedWrite, count: rolledBack, mayBeDeliberate: true },
     { kind: unnamedError, count: left - rolledBack },
   ];
 }
@@ -202,10 +225,14 @@ function listStatusFailures(growth: Counters, failedCount: number): FailureCount
   const rollbackCount = count("Handler_rollback") - lockFailureCount - unnamedCount;
   // The BEGIN of a transaction that is rolled back is no success either.
   const begunCount = Math.min(count("COM_BEGIN"), count("COM_ROLLBACK"));
+  // A ROLLBACK counts once for InnoDB and once for the binary log. A session that ends in a transaction needs no write for its own.
+  const writeCount = sumBy([...insertCounters, ...changeCounters], count);
+  const failedWriteCount = Math.max(0, Math.min(writeCount, rollbackCount - 2 * count("COM_ROLLBACK")));
   return [
     ...named,
     { kind: unnamedError, count: unnamedCount },
-    { kind: "ROLLBACK", count: Math.max(0, rollbackCount) + begunCount, mayBeDeliberate: true },
+    { kind: failedWrite, count: failedWriteCount, mayBeDeliberate: true },
+    { kind: "ROLLBACK", count: Math.max(0, rollbackCount) - failedWriteCount + begunCount, mayBeDeliberate: true },
     // A client that prepares its statements meets a missing table or column there, and sends nothing else.
     {
       kind: "PREPARE",

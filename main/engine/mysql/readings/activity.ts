@@ -60,6 +60,8 @@ wsrep_flow_control_paused_ns wsrep_flow_control_sent Slave_skipped_errors Prepar
 
 const failureCounterNames = [
   "Aborted_connects",
+  "Aborted_connects_preauth",
+  "Connections",
   "Access_denied_errors",
   "Handler_rollback",
   "Max_statement_time_exceeded",

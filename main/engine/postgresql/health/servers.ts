@@ -5,9 +5,9 @@ import type { Reading } from "../../../probe/probe";
 import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
-import { isOutOfConnections } from "../../shared/postgresql-server/health";
+import { isExhausted } from "../../shared/postgresql-server/health";
 import {
-  isPrimaryAtConnectionLimit,
+  isExhaustedPrimary,
   isPrimaryStartingOrStopping,
   listPrimaries,
   detectUnmonitoredPrimary,
@@ -27,7 +27,7 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
   {
     code: "postgresql/NoPrimary",
     find: (snapshot) => {
-      if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isPrimaryAtConnectionLimit)) return [];
+      if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isExhaustedPrimary)) return [];
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
       const unknown = listMembersInUnknownState(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
       const downServers = snapshot.servers.filter((one) => isDown(one) || isPrimaryStartingOrStopping(one));
@@ -139,7 +139,7 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
   {
     code: "postgresql/ServerNotRead",
     find: applyCheckToEveryServer((server) =>
-      isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
+      isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isExhausted(server.state)
         ? [
             {
               subject: toAffectedMember(server),

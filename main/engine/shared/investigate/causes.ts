@@ -7,6 +7,8 @@ import type { CheckResult, Inquiry, InvestigatedServer } from "../../api/investi
 
 export type Facts = Readonly<Record<string, MessageParam>>;
 
+export const fullHeapPattern = /OutOfMemoryError: (?:Java heap space|GC overhead limit)/;
+
 /** Creates a cause whose repair is the message `<code>.remedy`, unless `rest` gives another. */
 export function createCause(code: MessageCode, facts: Facts, rest: Partial<Cause> = {}): Cause {
   const repair = { code: `${code}.remedy`, facts: { ...facts } };

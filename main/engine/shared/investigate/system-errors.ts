@@ -4,7 +4,7 @@ import type { Cause } from "../../../../contract/model/diagnosis";
 import type { LogLine } from "../../../../contract/model/logs";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { Inquiry, InvestigatedServer } from "../../api/investigation";
-import { createCause, quoteLine } from "./causes";
+import { createCause, fullHeapPattern, quoteLine } from "./causes";
 import { checkPaths, listDirectories } from "./check-paths";
 import { canJudgeRights, createPathStateProbe, listHostPaths } from "./path-state";
 
@@ -28,7 +28,7 @@ const systemErrors: readonly SystemError[] = [
   },
   { pattern: openFilesPattern, code: "investigate/error.open-files" },
   { pattern: /Input\/output error/, code: "investigate/error.io" },
-  { pattern: /OutOfMemoryError: (?:Java heap space|GC overhead limit)/, code: "investigate/error.heap" },
+  { pattern: fullHeapPattern, code: "investigate/error.heap" },
   { pattern: /cannot allocate memory|insufficient memory for the Java/i, code: "investigate/error.memory" },
 ];
 

@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { groupBy } from "../../../../contract/logic/lists";
 import { divideTotal } from "../../../../contract/logic/parts";
 import { refusesClients } from "../../../../contract/logic/service";
+import type { Finding } from "../../../../contract/model/health";
 import type { MetricUnit } from "../../../../contract/model/metric";
 import type { Breakdown, Part } from "../../../../contract/model/parts";
 import type { Reading } from "../../../probe/probe";
@@ -17,15 +18,29 @@ type CommonTotals = Record<TotalOf<CommonFinding>, DeclaredParts<unknown>> &
 const readSendersOfFailures: PartsReader<unknown> = (inquiry) =>
   refusesClients(inquiry.finding) ? readClientTraffic(inquiry) : Promise.resolve([]);
 
+const blamesReconnects = ({ facts }: Finding): boolean => facts["likelyCause"] === "assess/cause.reconnects";
+
+/** A client that connects for each request may have sent nothing on the connections that are open. */
+const readSendersOfLoad: PartsReader<unknown> = (inquiry) =>
+  blamesReconnects(inquiry.finding) ? readClientConnections(inquiry) : readClientTraffic(inquiry);
+
+/** For a server whose sessions are sampled. The samples miss requests that are over as soon as they get a processor. */
+export const readSendersOfQueue: PartsReader<unknown> = (inquiry) =>
+  inquiry.finding.facts["extent"] === "assess/slow.queue" || blamesReconnects(inquiry.finding)
+    ? readSendersOfLoad(inquiry)
+    : Promise.resolve([]);
+
 export const commonTotals = {
   "access/LoginsRefused": [readClientConnections],
   "assess/ByteRateDropped": "indivisible",
   "assess/DiskFilling": ["stored-objects"],
+  "assess/LoginsFailing": [readClientConnections],
   "assess/Overloaded": ["work"],
   "assess/RequestsFailing": [readClientTraffic, "failures"],
-  "assess/RequestsSlow": [readClientTraffic, "work"],
+  "assess/RequestsSlow": [readSendersOfLoad, "work"],
   "assess/RollbacksRose": [readClientTraffic, "failures"],
   "assess/ThroughputDropped": "indivisible",
+  "assess/WritesFailing": [readClientTraffic, "failures"],
   "limit/Near": "in-finding",
   "limit/Reached": "in-finding",
   "logs/NewError": [readSendersOfFailures],

@@ -5,7 +5,7 @@ import { checkDirectories } from "../investigate/check-paths";
 import { checkArchiver } from "./investigate/archiving";
 import { listSlowLinkChecks } from "./investigate/checks";
 import type { PostgresTopology } from "./investigate/server";
-import { checkConnectionHolders, checkHolder, checkPause } from "./investigate/sessions";
+import { checkConnectionHolders, checkHolder, checkLockHolder, checkPause } from "./investigate/sessions";
 import type { PostgresqlEngineId } from "./messages";
 import type messages from "./messages.en.json";
 
@@ -42,6 +42,11 @@ export function createPostgresqlServerFindings<S>(
     },
     ConnectionsUsedUp: { level: "critical", consequences: ["some-clients-refused now"], checks: clients },
     IdleInTransaction: { level: "watch", consequences: [], checks: [checkHolder(topology, "idle-session")] },
+    LockTableFull: {
+      level: "critical",
+      consequences: ["some-clients-refused now"],
+      checks: [checkLockHolder(topology)],
+    },
     LogicalSlotLost: {
       level: "degraded",
       kind: "data",

@@ -22,6 +22,7 @@ export interface PostgresqlHealthStats extends DiskWriteProgress {
   /** The databases and roles that have reached their own CONNECTION LIMIT, or null if there are none. */
   readonly exhaustedLimits: string | null;
   readonly requestCounters?: RequestCounters;
+  readonly sessionCount?: number;
   readonly signs?: ChangeSigns;
 }
 

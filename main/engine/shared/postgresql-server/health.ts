@@ -11,6 +11,7 @@ import {
 } from "./slots";
 import type { PostgresqlHealthStats } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
+import { isLockTableFull } from "../../../probe/wire-error";
 import type { HbaRule } from "./hba-rules";
 import type { LockQueue } from "./lock-queues";
 import { type ServerParameters, isSetUpToArchive } from "./parameters";
@@ -182,9 +183,14 @@ function detectWalFillingDisk(
  * slots remain. Per-role and per-database limits give the same error code, so the error text is checked too. Only
  * English text is recognized.
  */
-export function isOutOfConnections(work: Reading<unknown>): boolean {
+function isOutOfConnections(work: Reading<unknown>): boolean {
   if (work.kind === "value" || work.reason.code !== "wire/too-many-clients") return false;
   return /sorry, too many clients|remaining connection slots/.test(String(work.reason.facts["problem"]));
+}
+
+/** Returns true if the server cannot be queried for a reason that has a finding of its own. */
+export function isExhausted(work: Reading<unknown>): boolean {
+  return isOutOfConnections(work) || (work.kind !== "value" && isLockTableFull(work.reason.facts));
 }
 
 /** Creates the health rules for WAL archiving, sessions, transactions and page checksums. */
@@ -241,6 +247,11 @@ export function createWorkloadHealthRules<S>(
     },
     createServerRule("ConnectionsUsedUp", ({ work, role }) =>
       isOutOfConnections(work)
+        ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }
+        : null,
+    ),
+    createServerRule("LockTableFull", ({ work, role }) =>
+      work.kind !== "value" && isLockTableFull(work.reason.facts)
         ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }
         : null,
     ),

@@ -7,7 +7,14 @@ import type { Reading } from "../../../probe/probe";
 import type { PartsInquiry, PartsReader, Totals, TotalsTable } from "../../api/totals";
 import { readClientConnections, readClientTraffic } from "../load/client-sockets";
 import { createStatisticsReader } from "../load/table-statistics";
-import { describeConnections, divideReading, listOldestOfEach, prefixTotals, rankReading } from "../load/totals";
+import {
+  describeConnections,
+  divideReading,
+  listOldestOfEach,
+  prefixTotals,
+  rankReading,
+  readSendersOfQueue,
+} from "../load/totals";
 import { findLoggedAccount, listContendedTables, parseLoggedError } from "./activity/logged-errors";
 import { isClientSql } from "./activity/sessions";
 import { readTableStatistics } from "./activity/statistics";
@@ -119,6 +126,7 @@ export function createPostgresqlServerTotals<S>(topology: PostgresTopology<S>): 
     ConnectionsNearLimit: [connections],
     ConnectionsUsedUp: [bind(readClientConnections)],
     IdleInTransaction: [transactions],
+    LockTableFull: [bind(readLoggedErrors)],
     QueuedBehindLock: [transactions],
     SlotRetainsWal: ["writes"],
     WalFillsDisk: ["writes"],
@@ -128,7 +136,12 @@ export function createPostgresqlServerTotals<S>(topology: PostgresTopology<S>): 
     ...prefixTotals(engine, own),
     "access/LoginsRefused": [bind(readClientConnections)],
     "assess/RequestsFailing": failures,
-    "assess/RequestsSlow": [createStatisticsReader(readTableStatistics(topology)), transactions, "work"],
+    "assess/RequestsSlow": [
+      createStatisticsReader(readTableStatistics(topology)),
+      transactions,
+      bind(readSendersOfQueue),
+      "work",
+    ],
     "assess/RollbacksRose": failures,
   };
 }

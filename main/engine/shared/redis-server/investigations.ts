@@ -15,6 +15,7 @@ import { checkLogs, type LogSign } from "../investigate/check-logs";
 import type { Address } from "./address";
 import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 import type { RedisServerConfig } from "./settings";
+import { checkDeniedCommands } from "./activity/acl-log";
 import { checkUnreadReplies } from "./activity/clients";
 import { checkLargestKey } from "./activity/largest-key";
 
@@ -158,6 +159,14 @@ export function checkMemory<S>({ engine, listServers }: RedisTopology<S>): Check
     if (server === undefined) return {};
     const replies = await checkUnreadReplies(engine, inquiry, server);
     return hasCause(replies) ? replies : mergeResults([replies, await checkLargestKey(engine, inquiry, server)]);
+  };
+}
+
+export function checkPermissions<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
+  return async (inquiry) => {
+    const [subject] = selectSubject(inquiry);
+    const server = listServers(inquiry.snapshot).find(({ member }) => member === subject?.member);
+    return server === undefined ? {} : checkDeniedCommands(engine, inquiry, server);
   };
 }
 

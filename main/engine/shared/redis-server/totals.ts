@@ -7,6 +7,7 @@ import type { Breakdown } from "../../../../contract/model/parts";
 import type { PartsInquiry, PartsReader, Totals, TotalsTable } from "../../api/totals";
 import { readClientConnections, readClientTraffic } from "../load/client-sockets";
 import { describeConnections, listOldestOfEach, prefixTotals } from "../load/totals";
+import { readRefusedLogins } from "./activity/acl-log";
 import { createClientListProbe, nameClient } from "./activity/clients";
 import { isClientCommand } from "./activity/commands";
 import { readKeyPatterns } from "./activity/key-patterns";
@@ -77,6 +78,7 @@ export function createRedisServerTotals<S>({ engine, listServers }: RedisTopolog
       return server === undefined ? Promise.resolve([]) : reader(inquiry, server);
     };
   const connections = bind(readConnections);
+  const logins = [bind(readRefusedLogins), readClientConnections] as const;
   const memory = [bind(readKeyPatterns), bind(readBuffers), readClientTraffic] as const;
   const own: Totals<keyof typeof messages, S> = {
     ClientsNearLimit: [connections],
@@ -93,6 +95,8 @@ export function createRedisServerTotals<S>({ engine, listServers }: RedisTopolog
   };
   return {
     ...prefixTotals(engine, own),
+    "access/LoginsRefused": logins,
+    "assess/LoginsFailing": logins,
     "assess/RequestsFailing": [readClientTraffic, bind(readRecentClients), "failures"],
   };
 }

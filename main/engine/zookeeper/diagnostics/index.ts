@@ -1,5 +1,7 @@
 // The server's files, and the checks that `findings.ts` uses.
-import type { Check, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
+import type { Cause } from "../../../../contract/model/diagnosis";
+import type { Check, CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
+import { createCause, fullHeapPattern } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
@@ -15,12 +17,19 @@ import { listLinksOfCutOffServer } from "./links";
 
 const resync = ["zookeeper/resync-server"];
 
+/** Other servers start with an empty heap. ZooKeeper loads all its data again, so a plain start cures nothing. */
+function explainFullHeap(member: string, { quotes }: Cause): CheckResult {
+  if (!quotes.some(({ text }) => fullHeapPattern.test(text))) return {};
+  return { causes: [createCause("zookeeper/cause.heap-full", { member }, { recoveries: [] })] };
+}
+
 const exitCheck = refineCauses<EnsembleSnapshot>(
   checkExit({ "zookeeper/log.data-damaged": resync, "zookeeper/log.cannot-load": resync }),
   {
     "zookeeper/log.data-damaged": checkDataFiles,
     "zookeeper/log.cannot-load": checkDataFiles,
     "zookeeper/log.bad-configuration": checkServerId,
+    "zookeeper/log.no-memory": (_inquiry, { member }, general) => Promise.resolve(explainFullHeap(member, general)),
   },
 );
 

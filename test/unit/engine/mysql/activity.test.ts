@@ -39,7 +39,11 @@ it.each([
     { COM_SELECT: 103, ROWS_SENT: 90, "own.COM_SELECT": 3, "own.ROWS_SENT": 90 },
     { ERROR: 100 },
   ],
-  ["duplicate keys", { COM_INSERT: 100, HANDLER_WRITE: 100, Handler_rollback: 100, ...opened }, { ROLLBACK: 100 }],
+  [
+    "duplicate keys",
+    { COM_INSERT: 100, HANDLER_WRITE: 100, Handler_rollback: 100, ...opened },
+    { "ERROR (duplicate key or other failed write)": 100 },
+  ],
   [
     "duplicate keys in transactions",
     { COM_BEGIN: 100, COM_INSERT: 100, COM_ROLLBACK: 100, HANDLER_WRITE: 100, Handler_rollback: 200, ...opened },

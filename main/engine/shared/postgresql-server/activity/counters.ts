@@ -2,16 +2,21 @@
 import type { SqlRow } from "../../../../probe/parse/rows";
 import type { RequestCounters } from "../../../api/activity";
 
-/** For `pg_stat_database d`. active_time exists since PostgreSQL 14. */
+/** For `pg_stat_database d`. active_time and sessions exist since PostgreSQL 14. */
 export const requestSumsSql = `sum(xact_rollback) AS rollbacks, sum(deadlocks) AS deadlocks, sum(conflicts) AS conflicts,
-  sum(tup_inserted + tup_updated + tup_deleted) AS written_rows,
+  sum(tup_inserted + tup_updated + tup_deleted) AS written_rows, sum((to_jsonb(d) ->> 'sessions')::numeric) AS session_count,
   round(sum((to_jsonb(d) ->> 'active_time')::numeric), 3) AS active_ms`;
 
 /** Reads `{"transactions":"9120","rollbacks":"14","deadlocks":"0","conflicts":"0","active_ms":"811.204",…}`. Older recordings lack these. */
-export function readRequestCounters(row: SqlRow): { readonly requestCounters?: RequestCounters } {
+export function readRequestCounters(row: SqlRow): {
+  readonly requestCounters?: RequestCounters;
+  readonly sessionCount?: number;
+} {
   if (!row.has("rollbacks")) return {};
   const [deadlocks, conflicts, misses] = [row.number("deadlocks"), row.number("conflicts"), row.number("read_blocks")];
+  const sessionCount = row.has("session_count") ? row.numberOrNull("session_count") : null;
   return {
+    ...(sessionCount !== null && { sessionCount }),
     requestCounters: {
       epoch: row.number("started_at"),
       requests: row.number("transactions"),

@@ -29,6 +29,7 @@ const knownErrors = [
   "(?:smallint|integer|bigint) out of range|numeric field overflow|division by zero",
   String.raw`value too long for type [a-z ]+\(\d+\)`,
   String.raw`invalid input (?:syntax|value) for (?:type |enum )?\w+|invalid byte sequence for encoding`,
+  "index row (?:requires|size)|row is too big",
   "cached plan must not change result type",
   "deadlock detected|out of (?:shared )?memory|stack depth limit exceeded|syntax error|operator does not exist",
   'temporary file size exceeds "?temp_file_limit"?|database is not accepting commands|invalid page in block',
@@ -56,8 +57,12 @@ export function findLoggedAccount(line: string): string | undefined {
   return /^(?:(?!: {2}).){0,200}? ([^\s@]+)@\S+ \S+: {2}/.exec(line)?.[1];
 }
 
+/** No health check sends data that is too large or out of range. */
+const lostDataPattern = /^(?:index row|row is too big|value too long|nextval)|out of range|overflow/;
+
 /** A client is named `role/application`. */
 export function isOfOtherClient(line: string, clients: readonly string[]): boolean {
+  if (lostDataPattern.test(parseLoggedError(line) ?? "")) return false;
   const account = findLoggedAccount(line);
   return account !== undefined && !clients.some((client) => client === account || client.startsWith(`${account}/`));
 }

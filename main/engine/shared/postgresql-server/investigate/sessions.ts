@@ -32,6 +32,8 @@ function parseSessionCounts(text: string): readonly { readonly account: string; 
   return [...text.matchAll(/^(\d+) (\S+)$/gm)].map(([, count, account = ""]) => ({ account, count: Number(count) }));
 }
 
+/** Fewer locks fill no table, so their holder has already let go. */
+const minLockTableSize = 1_000;
 const accountSql = "concat(usename, '@', coalesce(host(client_addr), 'local'))";
 const terminateSql = "format('SELECT pg_terminate_backend(%s);', pid)";
 
@@ -72,6 +74,34 @@ export function checkHolder<S>(
         createCause(`${engine}/cause.${kind}`, { member, holder }, { commands: text === null ? [] : [{ node, text }] }),
       );
       return { causes };
+    });
+}
+
+/** The views join shared catalogues, whose locks cannot be had while the table is full. So this has no role's name. */
+const lockHoldersSql = `SELECT concat(coalesce(host(a.client_addr), 'local'), ' (' || nullif(a.application_name, '') || ')') AS client,
+ count(*) AS count, count(*) FILTER (WHERE l.locktype = 'advisory') AS advisory, min(l.pid) AS pid
+FROM pg_lock_status() l JOIN pg_stat_get_activity(NULL) a ON a.pid = l.pid WHERE NOT l.fastpath GROUP BY 1 ORDER BY 2 DESC LIMIT 1000`;
+
+/** Ending the session is no repair: its locks may guard work, and the application takes new ones. */
+export function checkLockHolder<S>({ engine, findDetails }: PostgresTopology<S>): Check<S> {
+  const parse = (text: string) =>
+    parseSqlRows("the locks", text).map((row) => ({
+      client: row.text("client"),
+      count: row.number("count"),
+      advisoryCount: row.number("advisory"),
+      pid: row.text("pid"),
+    }));
+  return (inquiry) =>
+    checkEach(selectSubject(inquiry), async ({ member, node }) => {
+      const login = findDetails(inquiry.snapshot, member)?.login;
+      if (login === undefined) return {};
+      const reading = await inquiry.read(node, createSqlProbeFactory(login)(lockHoldersSql, parse));
+      if (reading.kind !== "value") return { unread: [reading.reason] };
+      const [largest] = reading.value;
+      const total = reading.value.reduce((sum, { count }) => sum + count, 0);
+      if (largest === undefined || total < minLockTableSize) return {};
+      const kind = largest.advisoryCount > total / 2 ? "advisory-locks" : "many-locks";
+      return { causes: [createCause(`${engine}/cause.${kind}`, { member, ...largest, total })] };
     });
 }
 
