@@ -51,10 +51,18 @@ export function listSuggestedActions(
     for (const offer of listAnsweringOffers(one, recoveries)) {
       if (offered.has(offer.action)) continue;
       const suggestion = toSuggestion(offer, one, findings);
-      if (suggestion !== null) offered.set(offer.action, suggestion);
+      if (suggestion !== null && !symptoms.some((symptom) => rulesOut(symptom, offer, suggestion)))
+        offered.set(offer.action, suggestion);
     }
   const suggestions = keepOneWayBack([...offered.values()], findings, recoveries);
   return suggestions.toSorted((one, other) => Number(one.objections.length > 0) - Number(other.objections.length > 0));
+}
+
+/** A summary such as "no server runs" offers the same start as the stopped server, whose cause may say that none helps yet. */
+function rulesOut(stopped: Finding, offer: RecoveryActionAvailability, { target }: SuggestedAction): boolean {
+  if (stopped.kind !== "stopped" || stopped.subject.kind !== "member" || stopped.subject.member !== target)
+    return false;
+  return listCures(stopped)?.length === 0 && offer.answers.includes(stopped.code) && !isLeaderChange(offer);
 }
 
 /**

@@ -1,8 +1,8 @@
 // The causes of what an application does to a server.
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { catalogues } from "../../../main/catalogue";
-import { checkQuotaHolder } from "../../../main/engine/etcd/diagnostics/quota";
 import { countDeniedLogins, measureRecentWork } from "../../../main/engine/mysql/activity/counters";
 import { checkAccountLimits } from "../../../main/engine/mysql/investigate/account-limits";
 import { checkClientErrors } from "../../../main/engine/shared/investigate/check-client-errors";
@@ -107,19 +107,15 @@ it.each([
 });
 
 it.each([
-  ["keys that were written once", { version: 1, revision: 500 }, []],
-  ["keys that are overwritten", { version: 40, revision: 20_000 }, undefined],
-  ["keys that come and go", { version: 1, revision: 20_000 }, undefined],
-])("suggests compacting an etcd that is full of %s only if that frees space", async (_, given, recoveries) => {
-  const pages = [{ count: "500", kvs: [{ key: btoa("/outbox/1"), version: String(given.version) }] }, {}];
-  const read = (_node, { parse }) =>
-    Promise.resolve({
-      kind: "value",
-      value: parse(`HTTP/1.1 200 OK\n\n${JSON.stringify({ header: {}, ...pages.shift() })}`),
-    });
-  const status = { kind: "value", value: { dbBytes: 9, dbInUseBytes: 9, revision: given.revision } };
-  const metrics = { kind: "value", value: { compactRevision: 0 } };
-  const snapshot = { members: [{ member: "m", node: "m", status, metrics, memberConfig: { settings: {} } }] };
-  const { causes } = await checkQuotaHolder({ finding: { ...about }, servers, snapshot, read });
-  expect(causes.map((one) => one.recoveries)).toEqual([recoveries]);
+  [[], []],
+  [undefined, ["zookeeper/restart-server"]],
+])("lets an outage suggest no start that the stopped server's cause rules out: %j", (recoveries, expected) => {
+  const common = { facts: {}, level: "critical", firstSeenAt: 0, explainedBy: null };
+  const outage = { ...common, code: "zookeeper/OnlyServerDown", subject: { kind: "cluster" } };
+  const causes = [{ message: { code: "zookeeper/cause.heap-full", facts: {} }, repair: null, recoveries }];
+  const cause = { explainedBy: outage.code, causedBy: outage, diagnosis: { causes } };
+  const stopped = { ...common, ...about, ...cause, code: "zookeeper/ServerStopped", kind: "stopped" };
+  const targets = [{ target: "m", objections: [] }];
+  const offer = { action: "zookeeper/restart-server", answers: [outage.code, stopped.code], objections: [], targets };
+  expect(listSuggestedActions(outage, [outage, stopped], [offer]).map(({ action }) => action)).toEqual(expected);
 });

@@ -200,7 +200,13 @@ async function playCell(stage: Stage, cell: Cell): Promise<Omit<CellResult, "nam
     await pause(waitsMs.calm + (engine.extraWaitMs ?? 0));
     before = await evenkeel.listOpenFindings(host);
   });
-  const readFindings = async () => listNewFindings(before, await evenkeel.listOpenFindings(host));
+  const readFindings = async () => {
+    let open: readonly OpenFinding[] = [];
+    // Metrics that are out of date have no findings, which does not mean that there are none.
+    const isCurrent = async () => (open = await evenkeel.listOpenFindings(host)).every(({ code }) => code !== "stale");
+    await waitUntil(isCurrent, waitsMs.sample);
+    return listNewFindings(before, open);
+  };
   if (await waitUntil(async () => (await measureHarm()) !== null, waitsMs.harm)) {
     await pause(waitsMs.notice + (engine.extraWaitMs ?? 0) - waitsMs.sample);
     await waitUntil(async () => (await readFindings()).length > 0, waitsMs.lateNotice);

@@ -1,8 +1,6 @@
 // Finds what fills etcd's database. It reads a few key names of each prefix, and no values.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { sumBy } from "../../../../contract/logic/activity";
 import { divideTotal } from "../../../../contract/logic/parts";
-import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Finding } from "../../../../contract/model/health";
 import type { LoadReader } from "../../api/load-reader";
 import type { PartsReader } from "../../api/totals";
@@ -28,7 +26,6 @@ interface PrefixUse {
 
 const maxPrefixes = 80;
 const sampleSize = 20;
-const estimateMargin = 1.2;
 /** etcd walks its whole index to count a range, so a large store gets fewer requests. */
 const maxWalkedKeys = 10_000_000;
 
@@ -36,15 +33,13 @@ export async function checkQuotaHolder(inquiry: Inquiry<EtcdSnapshot>): Promise<
   const server = selectSubject(inquiry).find(({ isStopped, isReachable }) => isReachable && !isStopped);
   const own = inquiry.snapshot.members.find(({ member }) => member === server?.member);
   if (own?.status.kind !== "value") return {};
-  const { dbBytes, dbInUseBytes, revision } = own.status.value;
+  const { dbBytes, dbInUseBytes } = own.status.value;
   if (dbInUseBytes > 0 && dbInUseBytes < dbBytes / 2) {
     const facts = { member: own.member, dbBytes, freeBytes: dbBytes - dbInUseBytes };
     return { causes: [createCause("etcd/cause.free-pages", facts, { repair: null })] };
   }
   const pages = await readPagesOnce(inquiry.finding, own.memberConfig, (probe) => inquiry.read(own.node, probe));
-  const compacted = own.metrics.kind === "value" ? own.metrics.value.compactRevision : null;
-  const uncompactedCount = revision - Math.max(0, compacted ?? 0);
-  return "code" in pages ? { unread: [pages] } : describeBusiestPrefix(pages, uncompactedCount);
+  return "code" in pages ? { unread: [pages] } : describeBusiestPrefix(pages);
 }
 
 export const readPrefixes: PartsReader<EtcdSnapshot> = async ({ snapshot, finding, server: { member }, read }) => {
@@ -89,21 +84,13 @@ function listPrefixes(pages: readonly KeyPage[]): readonly PrefixUse[] {
   return pages.slice(0, -1).map((page, at) => measurePrefix(page, pages[at + 1]?.remainingCount ?? 0));
 }
 
-/**
- * The sizes of the values are not known, so the cause is only likely. A compaction frees only what was overwritten or deleted,
- * so it is not suggested if the keys were written once, and the present keys account for the revisions.
- */
-function describeBusiestPrefix(pages: readonly KeyPage[], uncompactedCount: number): CheckResult {
-  const prefixes = listPrefixes(pages);
-  const [busiest] = prefixes.toSorted((one, other) => other.writes - one.writes);
+/** The sizes of the values are not known, so the cause is only likely. */
+function describeBusiestPrefix(pages: readonly KeyPage[]): CheckResult {
+  const [busiest] = listPrefixes(pages).toSorted((one, other) => other.writes - one.writes);
   const unreadCount = pages.at(-1)?.remainingCount ?? 0;
   const unread = unreadCount === 0 ? [] : [createMessage("etcd/keys-not-sampled", { count: unreadCount })];
   if (busiest === undefined || busiest.writes < unreadCount) return { unread };
-  const isAllLive =
-    busiest.writes <= busiest.count * estimateMargin &&
-    uncompactedCount <= sumBy(prefixes, ({ writes }) => writes) * estimateMargin;
-  const rest: Partial<Cause> = { certainty: "likely", ...(isAllLive && { recoveries: [] }) };
-  return { unread, causes: [createCause("etcd/cause.busiest-prefix", { ...busiest }, rest)] };
+  return { unread, causes: [createCause("etcd/cause.busiest-prefix", { ...busiest }, { certainty: "likely" })] };
 }
 
 /** A key's version counts its writes, and each write takes space until it is compacted. */

@@ -29,7 +29,7 @@ const knownErrors = [
   "(?:smallint|integer|bigint) out of range|numeric field overflow|division by zero",
   String.raw`value too long for type [a-z ]+\(\d+\)`,
   String.raw`invalid input (?:syntax|value) for (?:type |enum )?\w+|invalid byte sequence for encoding`,
-  "index row (?:requires|size)|row is too big",
+  "row is too big",
   "cached plan must not change result type",
   "deadlock detected|out of (?:shared )?memory|stack depth limit exceeded|syntax error|operator does not exist",
   'temporary file size exceeds "?temp_file_limit"?|database is not accepting commands|invalid page in block',
@@ -46,6 +46,7 @@ const ignoredPattern = /^(?:current transaction is aborted|canceling autovacuum 
 export function parseLoggedError(line: string): string | null {
   const [, label = "", sqlState, message = ""] = entryPattern.exec(line) ?? [];
   if (line.startsWith("\t") || ignoredPattern.test(message)) return null;
+  if (/^index row (?:requires|size) \d/.test(message)) return "index row is too big";
   const known = knownErrorPattern.exec(message)?.[0];
   if (label === "FATAL") return known ?? null;
   if (!errorLabels.includes(label)) return null;
