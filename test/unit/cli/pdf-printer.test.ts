@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createPdfPrinter } from "../../../main/cli/pdf-printer";
+import { getUserFacingMessage } from "../../../main/ipc/user-facing-error";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -13,7 +14,7 @@ it.each([
   ["gives up a blocked Electron sooner", hourMs, hourMs, { code: "request/pdf-hangs", facts: { seconds: 30 } }, true],
 ])("%s", async (_, printMs, pingMs, outcome, isBlocked) => {
   const printer = createPdfPrinter({ ask: (name) => answerAfter(name === "ping" ? pingMs : printMs) });
-  const printed = printer.print("<p>").catch((error) => error.sentence);
+  const printed = printer.print("<p>").catch(getUserFacingMessage);
   await vi.advanceTimersByTimeAsync(300_000);
   expect([await printed, printer.isBlocked()]).toEqual([outcome, isBlocked]);
 });

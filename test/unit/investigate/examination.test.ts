@@ -52,7 +52,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
   });
   afterEach(() => rmSync(home, { recursive: true }));
 
-  it("notes the packages of MySQL's forks, whatever their vendors call them", async () => {
+  it("notes the packages of MySQL's forks, whatever their vendors call them", () => {
     const names = [
       "MariaDB-server",
       "percona-server-server",
