@@ -204,7 +204,7 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
       await seat.console.restart();
     });
     await setGlobal("ma1", "sync_binlog", 0, 1);
-    await setGlobal("ma2", "binlog_format", "MIXED", "ROW");
+    await setGlobal("ma2", "binlog_format", "ROW", "MIXED");
     await setGlobal("ma2", "gtid_strict_mode", "OFF", "ON");
     await setGlobal("ma1", "rpl_semi_sync_master_enabled", "OFF", "ON");
     await setGlobal("ma3", "rpl_semi_sync_master_enabled", "ON", "OFF");

@@ -148,7 +148,8 @@ ${buildAppendScript(optionFile, [
   ...(binlogFilter === "none" ? [] : [binlogFilter]),
   ...(third === "filtered" && host === hosts[2] ? ["replicate_ignore_db = scratch"] : []),
   ...(flavour.server === mariadbProcess
-    ? ["plugin_load_add = metadata_lock_info"]
+    ? // The drill reads the client's rows from the relay log.
+      ["plugin_load_add = metadata_lock_info", "binlog_format = ROW"]
     : positioning === "files"
       ? ["gtid_mode = OFF"]
       : []),

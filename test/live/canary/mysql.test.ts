@@ -15,10 +15,10 @@ async function expectNoTrace({ lab, evenkeel, expectRemoval }, host) {
 }
 
 describe.each([
-  // The two binary log formats show the canary's transactions differently.
-  { recipe: "mariadb", prefix: "ma", format: "MIXED", replica: "SLAVE", source: "master" },
-  { recipe: "mysql", prefix: "my", format: "ROW", replica: "REPLICA", source: "source" },
-])("live: $recipe / client check", ({ recipe, prefix, format, replica, source }) => {
+  // Their default formats of the binary log, MIXED and ROW, show the canary's transactions differently.
+  { recipe: "mariadb", prefix: "ma", replica: "SLAVE", source: "master" },
+  { recipe: "mysql", prefix: "my", replica: "REPLICA", source: "source" },
+])("live: $recipe / client check", ({ recipe, prefix, replica, source }) => {
   const [first, second, third] = [1, 2, 3].map((number) => `${prefix}${number}`);
 
   it.skipIf(checkLabRequirements(recipe) !== null)(
@@ -26,9 +26,6 @@ describe.each([
     async () => {
       const canary = await openCanaryLab(recipe, first);
       const { lab, evenkeel, approve, readJson, readCanary } = canary;
-      // MySQL refuses this while an applier runs, and its lab has the row format already.
-      if (format !== "ROW")
-        for (const host of [first, second, third]) await sql(lab, host, `SET GLOBAL binlog_format = ${format}`);
       await canary.installAndWatch();
       await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
       expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });

@@ -17,7 +17,7 @@ describe.skipIf(why !== null)(`Causes in MySQL and MariaDB ${why ?? ""}`, { time
     async (flavor) => {
       const { lab, console: app, sql, recover, until, untilHealthy } = await startRecoveryCluster(flavor);
       const [primary, , replica] = flavor.hosts;
-      const write = "UPDATE lab.wide SET n = n + 1";
+      const write = "SET binlog_format = ROW; UPDATE lab.wide SET n = n + 1";
       // A transaction that fits the cache reaches the disk only when it commits.
       await sql(primary, "SET GLOBAL binlog_cache_size = 16777216");
       await sql(replica, `STOP ${flavor.replica} SQL_THREAD`);
@@ -85,7 +85,7 @@ describe.skipIf(why !== null)(`Causes in MySQL and MariaDB ${why ?? ""}`, { time
       await resume("DELETE FROM lab.users");
 
       await writeOnReplica("DELETE FROM lab.users");
-      await sql(primary, "DELETE FROM lab.users");
+      await sql(primary, "SET binlog_format = ROW; DELETE FROM lab.users");
       await awaitCause(app, "mysql/cause.row-missing");
       await resume("INSERT INTO lab.users VALUES (1, 'ann@example.com')");
 

@@ -147,7 +147,7 @@ export function defineRecoveryScenarios(flavor: Flavor, coreTags: string[]): voi
     const readPosition = async () => Number(await readStatus(second, `Read_${source}_Log_Pos`));
     const before = await readPosition();
     await lab.faults.limitRate(first, 8_000);
-    await sql(first, "UPDATE lab.t SET note = REPEAT('x', 60000)");
+    await sql(first, "SET binlog_format = ROW; UPDATE lab.t SET note = REPEAT('x', 60000)");
     await expect.poll(readPosition, { timeout: 30_000 }).toBeGreaterThan(before + 200_000);
     await lab.faults.kill(first, unit);
     await lab.faults.removeRateLimit(first);

@@ -42,7 +42,7 @@ mariadb-dump -A --events --master-data --apply-slave-statements --flush-privileg
     await site.addSource({ tool: "dump", node: "ma2", location: "/srv/dumps" });
     const mistakes = {
       dropped: "drop table dropped",
-      deleted: "delete from deleted where n > 2000",
+      deleted: "set binlog_format = row; delete from deleted where n > 2000",
       emptied: "set binlog_format = statement; delete\nfrom lab.emptied",
     };
     for (const [table, mistake] of Object.entries(mistakes)) {

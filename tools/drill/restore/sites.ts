@@ -120,7 +120,6 @@ const mariadbSite: Site = {
   setUp: {
     ma1: `mariadb -e '${createOther}'`,
     ma2: `sed -i /log_slave_updates/d /etc/mysql/mariadb.conf.d/90-lab.cnf; rm -rf /var/lib/mysql/lost+found; systemctl restart mariadb`,
-    ma3: `mariadb -e 'STOP SLAVE; SET GLOBAL binlog_format = MIXED; START SLAVE'`,
   },
   client: "mariadb -N --default-character-set=utf8mb4",
   sources: [

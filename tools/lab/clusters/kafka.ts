@@ -219,6 +219,10 @@ cat /tmp/key /tmp/crt > ${certificate}
 chown kafka: ${certificate}`;
 
 /** Returns broker settings that detect failures within seconds and keep resource usage low. */
+/**
+ * The replication factors are those of a production cluster, and no mistyped name creates a topic. The numbers of partitions
+ * and the sizes fit a small host. The delays and timeouts are short, so that a test waits seconds for a failure.
+ */
 function buildBrokerSettings({ id, rack = id }: KafkaHost): string {
   // Broker k1 uses SCRAM and the others use PLAIN. All accept the user `reader`, but k1 only after the SCRAM password
   // has been set.

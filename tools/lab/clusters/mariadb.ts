@@ -14,6 +14,7 @@ import {
 
 export const mariadbLayer = { name: "mariadb", version: "10.11" };
 export const mariadbOptionFile = "/etc/mysql/mariadb.conf.d/90-lab.cnf";
+/** Small enough for a host's memory and disk. */
 export const smallMariadbOptions = [
   ...smallInnodbOptions,
   "innodb_log_file_size = 8M",
@@ -23,7 +24,8 @@ export const smallMariadbOptions = [
 ];
 
 function buildSetupScript(host: HostWithAddress, options: readonly string[]): string {
-  const common = ["bind_address = 0.0.0.0", `server_id = ${host.lastNumber}`, "binlog_format = ROW"];
+  // The servers must reach each other, and tell each other apart.
+  const common = ["bind_address = 0.0.0.0", `server_id = ${host.lastNumber}`];
   return `${addMysqlAccountScript}
 ${buildOptionFileScript(mariadbOptionFile, [...common, ...smallMariadbOptions, ...options])}`;
 }
@@ -37,12 +39,14 @@ export const mariadb: ClusterRecipe = {
   hosts: listMysqlHosts("ma", 171, 768),
   layers: [mariadbLayer],
   prepare: (host, all) => `${buildSetupScript(host, [
-    `report_host = ${host.address}`,
+    // The tests name these files, which would otherwise be called after the host.
     "log_bin = binlog",
     "relay_log = relay",
+    // A site that plans to fail over sets these. The tests of their absence turn them off.
     "log_slave_updates = ON",
     "gtid_strict_mode = ON",
     "sync_binlog = 1",
+    // With these, no acknowledged write may be lost, which the tests can assert.
     "rpl_semi_sync_slave_enabled = ON",
     "rpl_semi_sync_master_wait_point = AFTER_SYNC",
     host.name === all[0]?.name ? "rpl_semi_sync_master_enabled = ON" : "read_only = ON",
@@ -79,6 +83,8 @@ export const galera: ClusterRecipe = {
   layers: [mariadbLayer],
   prepare: (host, all) =>
     buildSetupScript(host, [
+      // Galera needs all of these. Only the size of its cache is a choice, for the small disk.
+      "binlog_format = ROW",
       "wsrep_on = ON",
       "wsrep_provider = /usr/lib/galera/libgalera_smm.so",
       "wsrep_provider_options = gcache.size=16M",

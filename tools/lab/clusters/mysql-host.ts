@@ -14,7 +14,7 @@ export const mysqlLogins = {
 export const addMysqlAccountScript = `groupadd --system --gid 306 mysql
 useradd --system --uid 306 --gid mysql --no-create-home --home-dir /nonexistent --shell /bin/false mysql`;
 
-/** Native asynchronous I/O is off because its kernel limit is shared by all hosts of all labs. */
+/** The buffer pool fits a host's memory. Native asynchronous I/O is off because its kernel limit is shared by all hosts of all labs. */
 export const smallInnodbOptions = ["innodb_buffer_pool_size = 32M", "innodb_use_native_aio = OFF"];
 
 export function listMysqlHosts(prefix: string, firstNumber: number, memoryMb: number): readonly HostSpec[] {

@@ -54,14 +54,19 @@ const useSocketLogin = "ALTER USER root@localhost IDENTIFIED WITH auth_socket;";
 function buildSetupScript(host: HostWithAddress, options: readonly string[]): string {
   const common = [
     `basedir = ${build}`,
+    // These three are the RPM's.
     "datadir = /var/lib/mysql",
     `socket = ${socket}`,
     "log_error = /var/log/mysqld.log",
     `server_id = ${host.lastNumber}`,
+    // A group publishes this address. The installation scenarios run replicas without it.
     `report_host = ${host.address}`,
+    // A group needs GTIDs. The drill and the tests of salvage also run without them.
     "gtid_mode = ON",
     "enforce_gtid_consistency = ON",
+    // The tests name these files, which would otherwise be called after the host.
     "relay_log = relay",
+    // Root logs in as under Debian's package, and a replica can be rebuilt.
     "plugin_load_add = auth_socket.so",
     "plugin_load_add = mysql_clone.so",
   ];
@@ -91,6 +96,7 @@ export const mysql: ClusterRecipe = {
   layers: [layer],
   prepare: (host, all) =>
     buildSetupScript(host, [
+      // With these, no acknowledged write may be lost, which the tests can assert.
       "plugin_load_add = semisync_source.so",
       "plugin_load_add = semisync_replica.so",
       "rpl_semi_sync_replica_enabled = ON",
@@ -127,8 +133,10 @@ export const mysqlGroup: ClusterRecipe = {
       `group_replication_group_seeds = ${all.map(({ address }) => `${address}:33061`).join(",")}`,
       // The default allows only private address ranges, and the lab's range is not one of them.
       `group_replication_ip_allowlist = ${all.map(({ address }) => address).join(",")}`,
+      // The recovery channel has no TLS, and the default cache of 1 GB exceeds a host's memory.
       "group_replication_recovery_get_public_key = ON",
       "group_replication_message_cache_size = 128M",
+      // At the first boot there is no group to join.
       "group_replication_start_on_boot = OFF",
     ]),
   bringUp: async (runOn, all) => {

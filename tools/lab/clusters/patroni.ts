@@ -68,7 +68,12 @@ sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict:
 
 /**
  * Returns the Patroni configuration for one host. JIT is disabled because the hosts lack LLVM, which would make
- * pg_rewind's query on the source server fail.
+ * pg_rewind's query on the source server fail. The other differences from the defaults:
+ *
+ * - `ttl`, `loop_wait` and `retry_timeout` are short, so that a test waits seconds for a failover.
+ * - `use_pg_rewind` and the checksums are as in Patroni's sample configuration.
+ * - `max_prepared_transactions` is for the tests of forgotten prepared transactions.
+ * - The sizes of the WAL and of the buffers fit a host's disk and memory.
  */
 function buildPatroniConfig(host: HostWithAddress, all: readonly HostWithAddress[]): string {
   const network = getNetworkCidr(host);

@@ -12,8 +12,7 @@ const asPostgres = "cd / && runuser -u postgres --";
 
 /**
  * PostgreSQL 15 in Debian's layout: primary p1 and streaming standbys p2 and p3, each with its own replication slot. p3
- * uses the logging collector with one file per day, as the PostgreSQL project's packages do. WAL retention is low so
- * that two copies of the data fit on a host's small disk. JIT is off because the hosts have no LLVM.
+ * uses the logging collector with one file per day, as the PostgreSQL project's packages do.
  */
 export const postgresql: ClusterRecipe = {
   name: "postgresql",
@@ -26,20 +25,7 @@ export const postgresql: ClusterRecipe = {
   })),
   prepare: (host, all) => `
 cat > /etc/postgresql/15/main/conf.d/lab.conf <<END
-listen_addresses = '*'
-cluster_name = '${host.name}'
-wal_level = replica
-wal_log_hints = on
-hot_standby = on
-max_wal_senders = 10
-max_replication_slots = 10
-max_prepared_transactions = 20
-wal_keep_size = '16MB'
-max_wal_size = '48MB'
-min_wal_size = '32MB'
-max_slot_wal_keep_size = '96MB'
-shared_buffers = '16MB'
-jit = off
+${listSettings(host).join("\n")}
 ${host.name === all.at(-1)?.name ? "logging_collector = on" : ""}
 END
 cat >> /etc/postgresql/15/main/pg_hba.conf <<END
@@ -73,6 +59,29 @@ export const postgresqlExporters: ClusterRecipe = {
   name: "postgresql-exporters",
   layers: [{ name: "exporters", version: "1" }],
 };
+
+function listSettings({ name }: HostWithAddress): readonly string[] {
+  return [
+    "listen_addresses = '*'",
+    // The default, written out so that a script can replace the line.
+    "wal_level = replica",
+    // A former primary follows under this name, by which the tests list synchronous standbys. Debian's is the same on every host.
+    `cluster_name = '${name}'`,
+    // pg_rewind needs this or checksums.
+    "wal_log_hints = on",
+    // For the tests of forgotten prepared transactions.
+    "max_prepared_transactions = 20",
+    // A server that follows without a slot can catch up.
+    "wal_keep_size = '16MB'",
+    // Two copies of the data must fit on a host's disk, and the server in its memory.
+    "max_wal_size = '48MB'",
+    "min_wal_size = '32MB'",
+    "max_slot_wal_keep_size = '96MB'",
+    "shared_buffers = '16MB'",
+    // The hosts have no LLVM.
+    "jit = off",
+  ];
+}
 
 async function addStandbys(
   runOn: HostScriptRunner,

@@ -2,7 +2,8 @@ import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe, type HostWit
 
 /**
  * Returns a script that configures Redis on `host` as a replica of `master`, or as the master if both are the same
- * host.
+ * host. Other hosts may connect without a password, and a replica is not kept waiting 5 s for its first copy. The
+ * announced address is the one that Redis would find itself.
  */
 export function buildReplicationScript(host: HostWithAddress, master: HostWithAddress): string {
   return `
@@ -16,7 +17,7 @@ END
 `;
 }
 
-/** Returns a script that configures a sentinel to monitor the master as mymaster, with a quorum of two. */
+/** Returns a script that configures a sentinel to monitor the master as mymaster, with a quorum of two. Its timeouts are short, so that a test waits seconds for a failover. */
 function buildSentinelScript(host: HostWithAddress, master: HostWithAddress): string {
   return `
 cat > /etc/redis/sentinel.conf <<END

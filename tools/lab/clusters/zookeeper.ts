@@ -7,7 +7,12 @@ const classPath = ["zookeeper", "slf4j-log4j12", "log4j-1.2", "servlet-api"]
 
 /**
  * ZooKeeper 3.8 on hosts z1 to z3, with client port 2181 and the admin server on 8080. The recipe adds a systemd unit
- * because Debian ships none.
+ * because Debian ships none. The differences from the defaults:
+ *
+ * - `tickTime` is halved, so that a test waits less for an election.
+ * - All four-letter words are allowed, because the tests judge by them. Some installation scenarios allow only `srvr`.
+ * - `reconfigEnabled` and `standaloneEnabled` let the tests change the ensemble.
+ * - Snapshots are purged for the small disk, and the JVM's options save memory and processor time.
  */
 export const zookeeper: ClusterRecipe = {
   name: "zookeeper",
