@@ -35,7 +35,10 @@ export function condenseAclLog(text: string): string {
   if (!Array.isArray(reply)) return text;
   const entries = reply.map((entry: unknown) => {
     const fields: readonly unknown[] = Array.isArray(entry) ? entry : [];
-    const get = (name: string): string => String(fields.find((_, at) => at % 2 === 1 && fields[at - 1] === name) ?? "");
+    const get = (name: string): string => {
+      const value = fields.find((_, at) => at % 2 === 1 && fields[at - 1] === name);
+      return typeof value === "string" || typeof value === "number" ? String(value) : "";
+    };
     const reason = get("reason");
     const host = /\baddr=(\S+):\d+ /.exec(get("client-info"))?.[1] ?? "";
     const user = reason === "auth" ? "" : get("username");
