@@ -77,7 +77,8 @@ describe.skipIf(why !== null)(`Causes in MySQL and MariaDB ${why ?? ""}`, { time
       await untilHealthy();
 
       await writeOnReplica("INSERT INTO lab.users VALUES (9, 'ann@example.com')");
-      await sql(primary, "INSERT INTO lab.users VALUES (1, 'ann@example.com')");
+      // Only the error of a row event names its table.
+      await sql(primary, "SET binlog_format = ROW; INSERT INTO lab.users VALUES (1, 'ann@example.com')");
       const duplicate = await awaitCause(app, "mysql/cause.duplicate-key");
       expect(duplicate.cause).toMatch(/lab\.users.*by_mail/);
       expect(JSON.stringify(duplicate)).not.toContain("ann@");
