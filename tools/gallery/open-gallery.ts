@@ -55,7 +55,11 @@ async function openChromium(): Promise<GalleryWindow> {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   // Node fetches, because Chromium gives up what it is loading whenever a network interface comes or goes, as when a lab starts.
   await page.route("**", async (route) => route.fulfill({ response: await route.fetch({ timeout: 0 }) }));
-  return { page, close: () => page.unrouteAll({ behavior: "ignoreErrors" }).finally(() => browser.close()) };
+  const close = async (): Promise<void> => {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await browser.close();
+  };
+  return { page, close };
 }
 
 /** Returns the URL of the gallery frame for the given options and route. */
