@@ -27,9 +27,8 @@ const graceMs = 120_000;
 const sameOnsetMs = 10 * 60_000;
 const keptMs = 2 * 3_600_000;
 
-/** A host that is only busy accounts for no error. Neither does a warning, unless it has counted the same failed logins. */
+/** A warning accounts for no error, and neither does a host that is only busy. */
 function disturbsServers({ root, headline, level }: OpenProblem): boolean {
-  if (root.code === "assess/LoginsFailing") return true;
   if (root.code === newLogErrorCode || level === "watch" || hasFindingTrait(root, "past-event")) return false;
   if (level === "unknown") return headline.mayBeCritical === true || isServerFailure(root);
   return level === "critical" || root.subject.kind !== "node" || isServerFailure(root);
