@@ -23,7 +23,7 @@ const anyRebootPattern = /(?<![\w-])(?:reboot|poweroff|shutdown +(?:-\w+|now)|in
 const unattended =
   "export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 DPKG_FORCE=security-mac,downgrade,confdef,confold";
 
-/** apt-get and zypper fail at once on a lock that is taken. dnf 4 and yum wait, and dnf 5 cannot be told to. */
+/** apt-get and zypper fail at once on a lock that is taken. dnf 4 and yum wait; dnf 5 has no known option for that. */
 const lockWait = `export ZYPP_LOCK_TIMEOUT=1800 APT_CONFIG=/run/evenkeel-apt.conf; echo 'DPkg::Lock::Timeout "1800";' >"$APT_CONFIG"`;
 
 /** A login's PATH may lack the directories of `reboot`, `ldconfig` and the like. */
