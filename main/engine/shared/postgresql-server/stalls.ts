@@ -27,7 +27,27 @@ export const walFlushProgressSelectSql = `CASE WHEN NOT pg_is_in_recovery() THEN
   AND clock_timestamp() - query_start > interval '3 s') AS busy_pids`;
 
 /** A standby that lacks WAL and has received no message for this long is cut off, whatever its status says. */
-export const standbySilenceLimitMs = 10_000;
+const standbySilenceLimitMs = 10_000;
+
+export interface StandbySilence {
+  readonly silentMs: number;
+  /** The amount of WAL that the standby lacks. */
+  readonly bytes: number;
+}
+
+interface StandbyProgress {
+  /** The primary's position at the previous poll. Its current one could be newer than the standby's reading. */
+  readonly sentBytes: number | null;
+  readonly receivedBytes: number | null;
+  readonly silentMs: number | null;
+}
+
+/** Describes a standby that lacks WAL and has received nothing for too long. */
+export function judgeStandbySilence({ sentBytes, receivedBytes, silentMs }: StandbyProgress): StandbySilence | null {
+  if (sentBytes === null || receivedBytes === null || silentMs === null) return null;
+  if (silentMs < standbySilenceLimitMs || receivedBytes >= sentBytes) return null;
+  return { silentMs, bytes: sentBytes - receivedBytes };
+}
 
 export function readWriteProgress(row: SqlRow): DiskWriteProgress {
   const read = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
