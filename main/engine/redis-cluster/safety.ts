@@ -9,6 +9,7 @@ import {
   hasNoCopy,
   listSetupEvidence,
   listSetupShortfalls,
+  listSilenceShortfalls,
   listStateShortfalls,
 } from "../shared/redis-server/takeover/shortfalls";
 import { listRedisStartChecks } from "../shared/redis-server/next-start/checks";
@@ -131,6 +132,7 @@ function describeTakeoverGroup(snapshot: ClusterSnapshot, shard: Shard): Takeove
         isSeen ? null : createMessage("redis-cluster/not-seen-by-others", { member }),
       ),
       ...toShortfalls("behind-peer", master === null ? checkHasHighestOffset(snapshot, member) : null),
+      ...listSilenceShortfalls("redis-cluster", node, master),
       ...listSetupShortfalls(
         "redis-cluster",
         node,

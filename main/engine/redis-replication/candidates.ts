@@ -7,6 +7,7 @@ import {
   hasNoCopy,
   listSetupEvidence,
   listSetupShortfalls,
+  listSilenceShortfalls,
   listStateShortfalls,
 } from "../shared/redis-server/takeover/shortfalls";
 import { listSuccessors, toShortfalls } from "../shared/safety/takeover";
@@ -56,6 +57,7 @@ export function describeTakeoverGroup(snapshot: ReplicationSnapshot): TakeoverGr
       ...(master === null
         ? listOutageShortfalls(snapshot, server)
         : toShortfalls("not-replicating", checkReceivesWrites(snapshot, server, master))),
+      ...listSilenceShortfalls("redis-replication", server, master),
       ...listSetupShortfalls("redis-replication", server, master, listFutureFollowers(snapshot, server)),
     ],
     // While a master writes, the offsets differ only by when they were read.

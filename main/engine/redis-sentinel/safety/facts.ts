@@ -6,7 +6,11 @@ import { findSavedRole, createReplicaRoleCheck } from "../../shared/redis-server
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { isDisqualifying, listSuccessors, toShortfalls } from "../../shared/safety/takeover";
 import { listRedisStartChecks } from "../../shared/redis-server/next-start/checks";
-import { listSetupEvidence, listSetupShortfalls } from "../../shared/redis-server/takeover/shortfalls";
+import {
+  listSetupEvidence,
+  listSetupShortfalls,
+  listSilenceShortfalls,
+} from "../../shared/redis-server/takeover/shortfalls";
 import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
 import {
   type RedisDataServer,
@@ -93,6 +97,7 @@ function describeTakeoverGroup(snapshot: SentinelSnapshot): TakeoverGroup {
       member: server.member,
       shortfalls: [
         ...listSelectionShortfalls(snapshot, server),
+        ...listSilenceShortfalls("redis-sentinel", server, master),
         ...faults,
         ...(faults.some(isDisqualifying) ? [] : chosenFaults),
       ],

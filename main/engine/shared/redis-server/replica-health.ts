@@ -23,12 +23,19 @@ export function detectReplicationLinkDown(engine: RedisEngine, server: RedisServ
   return { facts: { member: server.member, master, ...buildLinkDownMessageParams(engine, replication) } };
 }
 
+/** Returns how long a replica whose link shows as up has received nothing, if that is too long. */
+export function findSilenceMs(server: RedisServer): number | null {
+  const replication = getReplicationInfo(server);
+  if (replication?.role !== "replica" || !replication.isLinkUp) return null;
+  const silentSeconds = replication.lastContactSeconds ?? 0;
+  return silentSeconds > lagWatchSeconds ? silentSeconds * 1000 : null;
+}
+
 export function detectReplicaLag(engine: RedisEngine, server: RedisServer, lagBytes: number | null): Detected | null {
   const replication = getReplicationInfo(server);
   if (replication?.role !== "replica" || lagBytes === null) return null;
-  const { backlogBytes, isLinkUp, lastContactSeconds } = replication;
-  const isUnresponsive = isLinkUp && (lastContactSeconds ?? 0) > lagWatchSeconds;
-  if (lagBytes <= backlogBytes * lagWatchBacklogRatio && !isUnresponsive) return null;
+  const { backlogBytes } = replication;
+  if (lagBytes <= backlogBytes * lagWatchBacklogRatio && findSilenceMs(server) === null) return null;
   return {
     facts: { member: server.member, lagBytes, backlogBytes, ...buildLastContactMessageParams(engine, replication) },
     level: lagBytes > backlogBytes ? "degraded" : "watch",

@@ -11,6 +11,7 @@ import {
   isServerStateUnknown,
 } from "../server";
 import { doesPersistenceStopWrites } from "../health";
+import { findSilenceMs, listReplicasWithStaleAck } from "../replica-health";
 import { findRemoteAccessObstacle, getRunningSetting, acceptsReplicaLogin } from "./access";
 import { listSuccessorDifferences } from "./differences";
 
@@ -25,6 +26,23 @@ export function listStateShortfalls(engine: RedisEngine, server: RedisServer): r
   return getServerInfo(server)?.persistence?.isLoading === true
     ? toShortfalls("down", createMessage(`${engine}/still-loads`, { member }))
     : [];
+}
+
+/**
+ * A replica that is cut off shows its link as up until `repl-timeout`. The master must miss acknowledgements too, because
+ * a long `repl-ping-replica-period` also keeps an idle link silent.
+ */
+export function listSilenceShortfalls(
+  engine: RedisEngine,
+  replica: RedisServer,
+  master: RedisServer | null,
+): readonly Shortfall[] {
+  const silentMs = findSilenceMs(replica);
+  if (master === null || silentMs === null || listReplicasWithStaleAck(master).length === 0) return [];
+  return toShortfalls(
+    "not-replicating",
+    createMessage(`${engine}/replica-silent`, { member: replica.member, silentMs }),
+  );
 }
 
 /** Returns true if the replica is empty only because it has not synchronized since it started. */
