@@ -162,7 +162,7 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
 
   it("puts a host in maintenance, from the command line", async () => {
     const [code, line] = await evenkeel("maintenance", "keel-1", "--for", "2h", "--reason", "kernel update");
-    expect([code, line]).toEqual([0, expect.stringMatching(/^keel-1 is in maintenance until .*: kernel update$/)]);
+    expect([code, line]).toEqual([0, expect.stringMatching(/^keel-1 is in maintenance until .* \(kernel update\)\.$/)]);
     expect(codes(await read())).toContain("assess/InMaintenance");
   });
 
