@@ -11,7 +11,12 @@ import { corkUntilNextTick } from "../../../main/cork";
 import { buildGuardedShellScript, shellLauncherCommand } from "../../../main/ssh/shell/launch";
 import { waitForPostgresResults, waitForQuiet } from "./response-end";
 
-type Response = readonly { readonly afterMs: number; readonly text: string; readonly isError: boolean }[];
+type Response = readonly {
+  readonly atMs: number;
+  readonly afterMs: number;
+  readonly text: string;
+  readonly isError: boolean;
+}[];
 
 /** Shorter than the interval between polls, so that no poll sees the counters of its previous one. */
 const maxAgeMs = 30_000;
@@ -32,8 +37,8 @@ async function record(channel: ClientChannel, ended: () => Promise<unknown>): Pr
   let lastAtMs: number | null = null;
   const collect = (isError: boolean) => (chunk: Buffer) => {
     const afterMs = Math.min(5, performance.now() - (lastAtMs ?? -Infinity));
-    packets.push({ afterMs, text: chunk.toString("latin1"), isError });
     lastAtMs = performance.now();
+    packets.push({ atMs: lastAtMs, afterMs, text: chunk.toString("latin1"), isError });
   };
   channel.on("data", collect(false)).stderr.on("data", collect(true));
   await ended();
@@ -62,10 +67,19 @@ function createCache(): (key: string, read: () => Promise<Response>) => Promise<
   };
 }
 
-async function replay(channel: ServerChannel, response: Response, edit = (text: string) => text): Promise<void> {
-  for (const { afterMs, text, isError } of response) {
+/** The host's clocks must not be old. With an old uptime, every server would seem to have restarted. */
+function advanceClocks(text: string, ageMs: number): string {
+  return text
+    .replace(/^\d{19}$/m, `${Date.now()}000000`)
+    .replaceAll(/(?<=^uptime )\d+\.\d\d(?= )/gm, (seconds) => (Number(seconds) + ageMs / 1_000).toFixed(2));
+}
+
+type Edit = (text: string, ageMs: number) => string;
+
+async function replay(channel: ServerChannel, response: Response, edit: Edit = (text) => text): Promise<void> {
+  for (const { atMs, afterMs, text, isError } of response) {
     if (afterMs >= 1) await pause(afterMs);
-    if (channel.writable) (isError ? channel.stderr : channel).write(edit(text), "latin1");
+    if (channel.writable) (isError ? channel.stderr : channel).write(edit(text, performance.now() - atMs), "latin1");
   }
 }
 
@@ -84,10 +98,7 @@ function createHost(real: Client): (connection: Connection) => void {
       const shell = await openChannel((done) => real.exec(shellLauncherCommand, done));
       return record(shell, () => once(shell.end(text, "latin1"), "close"));
     });
-    // The host's clock is the only value that must not be old.
-    await replay(channel, response, (one) =>
-      one.replaceAll(recordedNonce, nonce).replace(/^\d{19}$/m, `${Date.now()}000000`),
-    );
+    await replay(channel, response, (one, ageMs) => advanceClocks(one.replaceAll(recordedNonce, nonce), ageMs));
   }
 
   /** A persistent shell defines each script as a function and calls it later. Any other gets one script and its end. */
