@@ -53,7 +53,7 @@ export function assessEtcdConsistency(snapshot: EtcdSnapshot): ClusterConsistenc
             : alarms.map(({ kind, memberId }) => `${kind} ${getMemberNameById(snapshot, memberId)}`).join(", "),
         ),
       ),
-      compareAcrossMembers("keys", (member) => getHashMetric(snapshot, member)),
+      ...compareHashes(snapshot),
     ],
     tables: [buildMemberTable(snapshot), buildRaftTable(snapshot), buildAlarmTable(snapshot)],
     maps: [],
@@ -131,11 +131,17 @@ function countDistinctHashes(hashed: readonly MemberHash[]): number {
   return new Set(hashed.map(({ hash }) => hash.hash)).size;
 }
 
-function getHashMetric(snapshot: EtcdSnapshot, { hash, member: name }: EtcdMember): ObservedMetric {
-  const isComparable = findHashesAtSameRevision(snapshot)?.some(({ member }) => member.member === name) ?? false;
-  return extractMetric(hash, "text", (reported) =>
-    isComparable ? `${reported.revision}: ${reported.hash.toString(16)}` : createMessage("etcd/hash-moments-differ"),
-  );
+/**
+ * Under writes, the members take their hashes at different revisions. That is no fault and no missing reading, so such a
+ * member is left out. Data verification compares all members at one revision.
+ */
+function compareHashes(snapshot: EtcdSnapshot): readonly CrossServerAgreementCheck[] {
+  const comparable = (findHashesAtSameRevision(snapshot) ?? []).map(({ member }) => member.member);
+  const members = snapshot.members.filter(({ member, hash }) => hash.kind !== "value" || comparable.includes(member));
+  if (members.length === 0) return [];
+  const describeHash = ({ hash }: EtcdMember): ObservedMetric =>
+    extractMetric(hash, "text", (taken) => `${taken.revision}: ${taken.hash.toString(16)}`);
+  return [checkMembersAgreeOnValue("etcd/claim.keys", members, describeHash)];
 }
 
 function buildMemberTable(snapshot: EtcdSnapshot): ConsistencyDetailsTable {

@@ -131,4 +131,10 @@ describe("key space hashes", () => {
     expect(verdict(equal)).not.toBe("broken");
     expect(findHashesAtSameRevision(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeNull();
   });
+
+  it("leave consistency known if writes have given them different revisions", () => {
+    expect(verdict(hashes({ e1: at(10, 1), e2: at(10, 1), e3: at(11, 3) }))).toBe("holds");
+    expect(verdict(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeUndefined();
+    expect(verdict(hashes({ e1: at(10, 1), e2: at(11, 2) }))).toBe("unknown");
+  });
 });
