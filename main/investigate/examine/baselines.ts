@@ -1,6 +1,8 @@
 // Keeps the fingerprints of each cluster's servers from when it was well.
 import { existsSync, readdirSync, rmSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import { hasRoleTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import { createConcurrencyLimiter } from "../../limiter";
 import type { LocalServices } from "../../services";
@@ -15,7 +17,12 @@ const baselineSchema = z.object({
 });
 export type Baseline = z.infer<typeof baselineSchema>;
 
-const recordSchema = z.object({ takenAt: z.number(), servers: z.array(baselineSchema) });
+const recordSchema = z.object({
+  takenAt: z.number(),
+  /** The servers that led at that time. */
+  leaders: z.string().optional(),
+  servers: z.array(baselineSchema),
+});
 type BaselineRecord = z.infer<typeof recordSchema>;
 
 export interface BaselineKeeper {
@@ -48,19 +55,36 @@ export function selectReference({ latest, first }: Baseline, pid: number | null)
 }
 
 /** A server that could not be read keeps what it had. */
-export function renewBaselines(known: readonly Baseline[], taken: ReadonlyMap<string, Fingerprint>): Baseline[] {
+export function renewBaselines(
+  known: readonly Baseline[],
+  taken: ReadonlyMap<string, Fingerprint>,
+  hasNewLeader = false,
+): Baseline[] {
   const renewed = [...taken].map(([member, latest]): Baseline => {
     const earlier = known.find((one) => one.member === member);
-    return earlier?.latest.pid === latest.pid
-      ? { member, latest, first: earlier.first ?? earlier.latest }
-      : { member, latest };
+    if (earlier?.latest.pid !== latest.pid) return { member, latest };
+    const first = earlier.first ?? earlier.latest;
+    return { member, latest, first: hasNewLeader ? adoptRewrittenFiles(first, earlier.latest, latest) : first };
   });
   return [...known.filter(({ member }) => !taken.has(member)), ...renewed];
+}
+
+/** A change of leader rewrites the files of running servers. Those edits are no mistakes that wait for a restart. */
+function adoptRewrittenFiles(first: Fingerprint, before: Fingerprint, after: Fingerprint): Fingerprint {
+  const rewritten = Object.entries(after.files).filter(
+    ([path, lines]) => !isDeepStrictEqual(lines, before.files[path]),
+  );
+  return { ...first, files: { ...first.files, ...Object.fromEntries(rewritten) } };
+}
+
+function joinLeaders({ members }: Assessment): string {
+  return members.flatMap((one) => (hasRoleTrait(one, "leads") ? one.member : [])).join(" ");
 }
 
 export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
   const limiter = createConcurrencyLimiter(1);
   const dueAtMs = new Map<string, number>();
+  const lastLeaders = new Map<string, string>();
   const locate = (clusterId: string): string => deps.getDataPath(`${folder}/${encodeURIComponent(clusterId)}.json`);
   // The documents are opened for each use, so that a large fleet's fingerprints stay out of memory.
   const open = (clusterId: string): JsonDocument<BaselineRecord> =>
@@ -68,15 +92,19 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
   const readRecord = (clusterId: string): BaselineRecord | null =>
     existsSync(locate(clusterId)) ? open(clusterId).read() : null;
 
-  async function renew(clusterId: string): Promise<void> {
-    const ageMs = Math.abs(deps.clock.nowMs() - (readRecord(clusterId)?.takenAt ?? -Infinity));
-    if (ageMs < intervalMs) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + intervalMs - ageMs);
+  async function renew(clusterId: string, leaders: string): Promise<void> {
+    const record = readRecord(clusterId);
+    const hasNewLeader = (record?.leaders ?? leaders) !== leaders;
+    const ageMs = Math.abs(deps.clock.nowMs() - (record?.takenAt ?? -Infinity));
+    const waitMs = (hasNewLeader ? retryMs : intervalMs) - ageMs;
+    if (waitMs > 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + waitMs);
     const taken = await deps.take(clusterId);
     if (taken === null) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + retryMs);
     if (taken.size === 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + unreadRetryMs);
     await open(clusterId).update(({ servers }) => ({
       takenAt: deps.clock.nowMs(),
-      servers: renewBaselines(servers, taken),
+      leaders,
+      servers: renewBaselines(servers, taken, hasNewLeader),
     }));
     removeOrphans();
   }
@@ -95,9 +123,12 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
       const { clusterId, cycle } = assessment;
       const nowMs = deps.clock.monotonicMs();
       // The first poll has no rates yet, and so may miss a problem.
-      if (cycle < 2 || !isWell(assessment) || nowMs < (dueAtMs.get(clusterId) ?? -Infinity)) return;
+      if (cycle < 2 || !isWell(assessment)) return;
+      const leaders = joinLeaders(assessment);
+      if (leaders === lastLeaders.get(clusterId) && nowMs < (dueAtMs.get(clusterId) ?? -Infinity)) return;
+      lastLeaders.set(clusterId, leaders);
       dueAtMs.set(clusterId, nowMs + intervalMs);
-      limiter.run(() => renew(clusterId)).catch(deps.failed);
+      limiter.run(() => renew(clusterId, leaders)).catch(deps.failed);
     },
   };
 }
