@@ -77,7 +77,8 @@ function isHostDoubt({ subject, reason }: Finding): boolean {
 }
 
 export function isRefusal(finding: Finding): boolean {
-  return isAlerting(finding) && refusesClients(finding) && !hasFindingTrait(finding, "measured");
+  const isReported = isAlerting(finding) || isProbablyDown(finding);
+  return isReported && refusesClients(finding) && !hasFindingTrait(finding, "measured");
 }
 
 export function explainsMeasurement(cause: Finding, finding: Finding): boolean {

@@ -6,6 +6,7 @@ import {
   ago,
   causing,
   cluster,
+  createAssessment,
   createScene,
   critical,
   doubt,
@@ -20,6 +21,7 @@ import {
   outline,
   part,
   planned,
+  play,
   say,
   seenOnce,
   stopped,
@@ -155,6 +157,14 @@ describe("failing requests", () => {
     ["nor a limit that is only a warning", warning(on("b"), refusesSome, { level: "watch" }), false],
     ["nor another measurement", warning(on("b"), refusesSome, marked("measured")), false],
   ])("%s", (_, cause, joins) => expect(isJoined(cause, failing)).toBe(joins));
+
+  it.each([
+    ["are dropped just after a probable outage", { isCorroborated: true }, []],
+    ["but not after a mere doubt", {}, ["RequestsFailing b"]],
+  ])("%s", (_, proof, expected) => {
+    const polls = [createAssessment([noLeader(suspected, proof)]), createAssessment([failing])];
+    expect(outline(play(polls))).toEqual(expected);
+  });
 
   it("are the only effect of a refusal", () => {
     expect(isJoined(warning(on("b"), refusesSome), find("db/Other", "degraded", on("b")))).toBe(false);
