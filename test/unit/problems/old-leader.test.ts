@@ -94,6 +94,11 @@ describe("a failover whose old leader cannot be read", () => {
     ]);
   });
 
+  it("names the cluster if the run chose no successor", () => {
+    const [finding] = judge([], { b: "lost" }, { unfenced: [{ ...unfenced[0], successor: "all" }] }).findings;
+    expect(finding.facts.successor).toBe("db");
+  });
+
   it.each([
     ["stays so if it was last seen stopped", { member: "b", isLeader: false, isStopped: true }, "lost", 1],
     ["or if only another server was seen as a replica", { member: "a", isLeader: false, isStopped: false }, "lost", 1],
