@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, vi } from "vitest";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { PlanResponse } from "../../../contract/model/recovery";
 import { listAvailableTargets, summarizeRun } from "../../../tools/lab/console";
 import type { Lab } from "../../../tools/lab/start-lab";
@@ -49,6 +50,17 @@ export async function openOutageSite(target: OutageTarget, watch = false) {
       members.every(({ node, role }) => !names.includes(node) || role.state === "known"),
     );
   };
+  const listSuggestionsFor = (member: string) =>
+    vi.waitFor(
+      async () => {
+        const { findings, recoveries } = await console.read();
+        const stop = findings.find(({ kind, subject }) => kind === "stopped" && subject.member === member);
+        if (stop === undefined || stop.isInvestigating) throw new Error(`the stop of ${member} is not explained yet`);
+        const suggestions = listSuggestedActions(stop, findings, recoveries);
+        return suggestions.filter(({ objections }) => objections.length === 0).map(({ action }) => action);
+      },
+      { timeout: 60_000, interval: 1_000 },
+    );
   const untilOffered = (action: string) =>
     console.until((now) => listAvailableTargets(now, `${engine}/${action}`).length > 0);
   const untilHeld = async (host: string) => {
@@ -141,6 +153,9 @@ export async function openOutageSite(target: OutageTarget, watch = false) {
       );
       for (const { runId } of await console.ask("recovery:runs", { clusterId: (await console.read()).clusterId }))
         await console.ended(runId);
+      // The fence makes a start fail.
+      for (const member of lost)
+        expect((await listSuggestionsFor(member)).filter((action) => /\/(re)?start-/.test(action))).toEqual([]);
     },
     expectNothingLost: async (host: string) => {
       await write(host);

@@ -5,7 +5,7 @@ import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import type { MemberStatus } from "../probes";
-import { listRespondingMembers, findMemberWithConflictingId, type EtcdSnapshot } from "../snapshot";
+import { isMemberRemoved, listRespondingMembers, type EtcdSnapshot } from "../snapshot";
 import { type Rule, joinMemberNames, createMemberRule } from "./common";
 
 export const membershipRules: readonly Rule[] = [
@@ -14,14 +14,9 @@ export const membershipRules: readonly Rule[] = [
       ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
       : null,
   ),
-  createMemberRule("etcd/MemberRemoved", (member, snapshot) => {
-    const { listed } = snapshot;
-    if (member.memberState.kind === "elsewhere") return null;
-    if (listed === null || listed.some(({ id }) => id === member.id)) return null;
-    const conflicting = findMemberWithConflictingId(snapshot, member);
-    const mayBeSameMember = conflicting !== null && !snapshot.members.some(({ id }) => id === conflicting.id);
-    return member.id === null && mayBeSameMember ? null : { of: "members" };
-  }),
+  createMemberRule("etcd/MemberRemoved", (member, snapshot) =>
+    isMemberRemoved(snapshot, member) ? { of: "members" } : null,
+  ),
   {
     code: "etcd/MemberNeverStarted",
     find: (snapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name === ""),

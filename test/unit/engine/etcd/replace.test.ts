@@ -28,6 +28,7 @@ import {
 import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
 import { replayCase } from "../../../../tools/record/case";
+import { assessAltered, listOfferedActions } from "../../../support/altered";
 
 type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 
@@ -383,4 +384,11 @@ describe("a name chosen by another member", () => {
     for (const hostile of ["\nLD_PRELOAD=/tmp/x.so", ",e9=http://10.0.0.9:2380", " x", '"', "\\"])
       expect(naming((own) => `${own}${hostile}`)).toContain("etcd/name-unsafe");
   });
+});
+
+it("offers to replace a removed member, and not to start it", () => {
+  const assessment = assessAltered("etcd", "member-removed", (raw) => raw);
+  const { member } = assessment.findings.find(({ code }) => code === "etcd/MemberRemoved").subject;
+  const offered = listOfferedActions(assessment).filter((one) => one.endsWith(` ${member}`));
+  expect(offered).toEqual([`etcd/replace-member ${member}`]);
 });
