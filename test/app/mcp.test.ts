@@ -59,7 +59,7 @@ describe.skipIf(describeMissingPrerequisite() !== null)("evenkeel mcp", () => {
   it("shows the Inspector its read-only tools, and the cause", async () => {
     const command = evenkeel.buildCommand("mcp");
     const { tools } = await inspect(command, "--method", "tools/list");
-    expect(tools.map(({ annotations }) => annotations.readOnlyHint)).toEqual(Array(10).fill(true));
+    expect(tools.map(({ annotations }) => annotations.readOnlyHint)).toEqual(Array(11).fill(true));
     const call = ["--method", "tools/call", "--tool-name", "status", "--tool-arg", `cluster=${cluster}`];
     expect(readResult(await inspect(command, ...call))).toMatch(causePattern);
   });
