@@ -443,7 +443,8 @@ it("says beforehand that a failover would disable synchronous replication if onl
 describe("a server that may have diverged from the primary", () => {
   const endBytes = 2 ** 32 + 0x401beb8;
   const timelineSwitches = parseTimelineSwitches("switch 1 1/401BEB8\nswitch 2 2/0\nend\n");
-  const promoted = change(healthy, "pg-1", { timelineSwitches });
+  const followed = change(healthy, "pg-2", { state: { timeline: 3 } });
+  const promoted = change(followed, "pg-1", { timelineSwitches, state: { timeline: 3 } });
 
   it("is not rejoined if its last checkpoint is beyond the end of its timeline", () => {
     const stopped = promoted.map((one) =>
@@ -467,10 +468,25 @@ describe("a server that may have diverged from the primary", () => {
     expect([listFor(endBytes), listFor(endBytes + 8)]).toEqual([["pg-3"], ["pg-3 has-diverged"]]);
   });
 
+  it.each([
+    ["a later timeline", 4, "switch 1 1/401BEB8\nswitch 2 2/0\nswitch 3 3/0", "pg-3 has-diverged"],
+    ["a timeline of the same number that began elsewhere", 3, "switch 1 1/401BEB8\nswitch 2 2/8", "pg-3 has-diverged"],
+    ["the primary's timeline", 3, "switch 1 1/401BEB8\nswitch 2 2/0", "pg-3"],
+  ])("is judged by its history if it is on %s", (_name, timeline, history, expected) => {
+    const own = {
+      walTimeline: timeline,
+      latestTimeline: timeline,
+      timelineSwitches: parseTimelineSwitches(`${history}\nend`),
+    };
+    expect(listTargets(repointStandby, change(promoted, "pg-3", { ...own, state: { receiver: null } }))).toEqual([
+      expected,
+    ]);
+  });
+
   const isWarned = (planned) => listCodes(planned.warnings).includes("warning.may-have-diverged");
 
   it.each([
-    [false, "is on the primary's timeline", readState(healthy, "pg-1").timeline, null],
+    [false, "is on the primary's timeline", 3, null],
     [false, "has received nothing beyond the end of its timeline", 2, 2 ** 33],
     [true, "has received WAL beyond the end of its timeline", 2, 2 ** 33 + 8],
     [true, "does not report what it has received", 2, null],

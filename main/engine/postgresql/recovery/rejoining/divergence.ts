@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import type { HostPrerequisite, PlanLookup } from "../../../api/recovery";
@@ -23,7 +24,33 @@ export function listDivergenceBlockers(
   server: PostgresServerSnapshot,
 ): readonly Message[] {
   const fork = findFork(snapshot, server);
-  return fork !== null && hasAppliedWalBeyond(server, fork.endBytes) ? [fork.blocker] : [];
+  if (fork !== null && hasAppliedWalBeyond(server, fork.endBytes)) return [fork.blocker];
+  const primary = findSolePrimary(snapshot);
+  const timeline = primary && findForeignTimeline(primary, server);
+  if (primary === null || timeline === null) return [];
+  return [createMessage("postgresql/has-diverged", { member: server.member, primary: primary.member, timeline })];
+}
+
+/**
+ * Returns the server's timeline if it is no part of the primary's history, as after a promotion beside that primary.
+ * Two promotions can choose the same number, so the points at which the timelines began must match too.
+ */
+function findForeignTimeline(
+  primary: NonNullable<ReturnType<typeof findSolePrimary>>,
+  { walTimeline, latestTimeline, timelineSwitches }: PostgresServerSnapshot,
+): number | null {
+  const current = primary.memberState.state.timeline;
+  if (current === null || walTimeline.kind !== "value") return null;
+  const timeline = walTimeline.value;
+  if (timeline > current) return timeline;
+  // Only a recovery reads the histories.
+  if (primary.timelineSwitches.kind !== "value") return null;
+  const history = primary.timelineSwitches.value;
+  if (timeline !== current && history.every((left) => left.timeline !== timeline)) return timeline;
+  // The newest history file describes the server's own timeline only if it has that number.
+  const hasOwnHistory = latestTimeline.kind === "value" && latestTimeline.value === timeline;
+  const start = hasOwnHistory && timelineSwitches.kind === "value" ? timelineSwitches.value.at(-1) : undefined;
+  return start === undefined || history.some((left) => isDeepStrictEqual(left, start)) ? null : timeline;
 }
 
 /**
