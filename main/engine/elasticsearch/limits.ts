@@ -2,7 +2,7 @@ import type { LimitReading } from "../../../contract/model/limits";
 import { type LimitEntry, listLimitsIn } from "../shared/load/limits";
 import { memoizeByObject } from "../shared/memoize";
 import type { CopyProgress } from "./readings/activity";
-import { type MappedFields, fieldLimitSetting } from "./readings/mapped-fields";
+import { buildFieldLimitCommand, type MappedFields } from "./readings/mapped-fields";
 import type { SearchSnapshot } from "./snapshot";
 
 /** Lucene's `IndexWriter.MAX_DOCS`. */
@@ -19,16 +19,13 @@ export function listSearchLimits({ master }: SearchSnapshot): readonly LimitRead
 }
 
 const listFieldLimits = memoizeByObject(({ indices, problem }: MappedFields): readonly LimitEntry[] => {
-  const measured = indices.map(({ index, fieldCount, limit }) => {
-    const body = JSON.stringify({ [fieldLimitSetting]: 2 * Math.max(limit, fieldCount) });
-    return {
-      subject: index,
-      used: fieldCount,
-      limit,
-      parts: "subject" as const,
-      command: `PUT /${encodeURIComponent(index)}/_settings ${body}`,
-    };
-  });
+  const measured = indices.map((one) => ({
+    subject: one.index,
+    used: one.fieldCount,
+    limit: one.limit,
+    parts: "subject" as const,
+    command: buildFieldLimitCommand(one),
+  }));
   return problem === null ? measured : [...measured, { reason: problem }];
 });
 

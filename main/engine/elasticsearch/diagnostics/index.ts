@@ -6,9 +6,13 @@ import { checkProcesses } from "../../shared/investigate/check-peers";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import { findFullDisk } from "../health/load";
-import type { SearchMemberConfig, searchSettings } from "../settings";
+import { buildFieldLimitCommand, createMappedFieldsProbe } from "../readings/mapped-fields";
+import { buildLogin, type SearchMemberConfig, type searchSettings } from "../settings";
 import type { SearchSnapshot } from "../snapshot";
 import { unindexedWrites } from "../activity";
+
+/** A document is refused as a whole, so an index stays this many fields below its limit. A string takes two. */
+const fieldsPerDocument = 10;
 
 function listFiles({ settings: { dataDirectory, configFile } }: SearchMemberConfig): ServerFiles {
   const heapDumps = { pattern: /\.hprof$/, content: "elasticsearch/content.heap-dumps" } as const;
@@ -39,10 +43,24 @@ export const checkDiskBlock: Check<SearchSnapshot> = ({ snapshot }) => {
   return Promise.resolve({ causes: [cause] });
 };
 
-export const checkUnindexedWrites: Check<SearchSnapshot> = ({ finding: { facts } }) =>
-  Promise.resolve(
-    facts["error"] === unindexedWrites ? { causes: [createCause("elasticsearch/cause.writes-refused", facts)] } : {},
-  );
+/** The poll counts the fields only once a minute, and an index can fill up sooner. */
+export const checkUnindexedWrites: Check<SearchSnapshot> = async ({
+  finding: { facts },
+  snapshot: { master },
+  read,
+}) => {
+  if (facts["error"] !== unindexedWrites) return {};
+  const mismatch = createCause("elasticsearch/cause.writes-refused", facts);
+  if (master === null) return { causes: [mismatch] };
+  const probe = createMappedFieldsProbe(buildLogin(master.memberConfig.settings), () => undefined);
+  const fields = await read(master.node, probe);
+  if (fields.kind !== "value") return { causes: [mismatch], unread: [fields.reason] };
+  const full = fields.value.indices.find(({ fieldCount, limit }) => fieldCount >= limit - fieldsPerDocument);
+  if (full === undefined) return { causes: [mismatch] };
+  const { index, fieldCount, limit } = full;
+  const command = buildFieldLimitCommand(full);
+  return { causes: [createCause("elasticsearch/cause.fields-used-up", { index, fieldCount, limit, command })] };
+};
 
 export const searchDiagnostics: EngineDiagnostics<typeof searchSettings, SearchSnapshot> = {
   listFiles,

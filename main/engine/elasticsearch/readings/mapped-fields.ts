@@ -22,7 +22,7 @@ export interface MappedFields {
   readonly problem: Message | null;
 }
 
-export const fieldLimitSetting = "index.mapping.total_fields.limit";
+const fieldLimitSetting = "index.mapping.total_fields.limit";
 const defaultFieldLimit = 1_000;
 /** With one of these, no document is refused for its fields. */
 const exemptingSettings = [
@@ -40,6 +40,11 @@ const reuseMs = 24 * 3_600_000;
 const generationPattern = /(?:20\d\d[._-]?\d\d(?:[._-]?\d\d){0,2})?(?:-\d{6})?$/;
 /** Products manage the mappings of their own indices. Those that begin with `.ds-` back users' data streams. */
 const internalPattern = /^\.(?!ds-[^.])/;
+
+export function buildFieldLimitCommand({ index, fieldCount, limit }: MappedFields["indices"][number]): string {
+  const body = JSON.stringify({ [fieldLimitSetting]: 2 * Math.max(limit, fieldCount) });
+  return `PUT /${encodeURIComponent(index)}/_settings ${body}`;
+}
 
 /**
  * Lists the newest index of each series, newest first.

@@ -1,6 +1,9 @@
 import { expect, it } from "vitest";
 import { elasticsearch } from "../../../../main/engine/elasticsearch";
+import { unindexedWrites } from "../../../../main/engine/elasticsearch/activity";
+import { checkUnindexedWrites } from "../../../../main/engine/elasticsearch/diagnostics";
 import { createMappedFieldsProbe } from "../../../../main/engine/elasticsearch/readings/mapped-fields";
+import { replayCase } from "../../../../tools/record/case";
 import { answerSeries, pollTwice, toHttp } from "../../../support/two-polls";
 
 const probe = createMappedFieldsProbe(
@@ -33,6 +36,20 @@ it("counts objects, multi-fields and runtime fields, and keeps no name", async (
   const { value, responses } = await read({ audit: { mapping } });
   expect(value).toMatchObject({ indices: [{ index: "audit", fieldCount: 4, limit: 1_000 }], problem: null });
   expect(JSON.stringify([...responses])).not.toContain("4711");
+});
+
+it.each([
+  [999, "elasticsearch/cause.fields-used-up"],
+  [500, "elasticsearch/cause.writes-refused"],
+])("refused documents beside an index of %i fields have the cause %s", async (count, code) => {
+  const properties = Object.fromEntries(Array.from({ length: count }, (_, at) => [`user_${at}`, { type: "long" }]));
+  const { value } = await read({ audit: { mapping: { properties } } });
+  const { causes } = await checkUnindexedWrites({
+    finding: { facts: { member: "es1", error: unindexedWrites } },
+    snapshot: elasticsearch.open((engine) => engine.snapshot(replayCase(engine, "healthy"))),
+    read: async () => ({ kind: "value", value }),
+  });
+  expect(causes.map(({ message }) => message.code)).toEqual([code]);
 });
 
 it("leaves out the indices that get no new fields", async () => {
