@@ -85,6 +85,8 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
   const limiter = createConcurrencyLimiter(1);
   const dueAtMs = new Map<string, number>();
   const lastLeaders = new Map<string, string>();
+  /** The clusters in which a server has stopped since the last fingerprints. A rejoin or a rebuild rewrites its files. */
+  const withStop = new Set<string>();
   const locate = (clusterId: string): string => deps.getDataPath(`${folder}/${encodeURIComponent(clusterId)}.json`);
   // The documents are opened for each use, so that a large fleet's fingerprints stay out of memory.
   const open = (clusterId: string): JsonDocument<BaselineRecord> =>
@@ -96,11 +98,12 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
     const record = readRecord(clusterId);
     const hasNewLeader = (record?.leaders ?? leaders) !== leaders;
     const ageMs = Math.abs(deps.clock.nowMs() - (record?.takenAt ?? -Infinity));
-    const waitMs = (hasNewLeader ? retryMs : intervalMs) - ageMs;
+    const waitMs = (hasNewLeader || withStop.has(clusterId) ? retryMs : intervalMs) - ageMs;
     if (waitMs > 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + waitMs);
     const taken = await deps.take(clusterId);
     if (taken === null) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + retryMs);
     if (taken.size === 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + unreadRetryMs);
+    withStop.delete(clusterId);
     await open(clusterId).update(({ servers }) => ({
       takenAt: deps.clock.nowMs(),
       leaders,
@@ -122,6 +125,10 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
     note: (assessment) => {
       const { clusterId, cycle } = assessment;
       const nowMs = deps.clock.monotonicMs();
+      if (!isWell(assessment) && assessment.members.some((one) => hasRoleTrait(one, "stopped"))) {
+        withStop.add(clusterId);
+        dueAtMs.set(clusterId, nowMs);
+      }
       // The first poll has no rates yet, and so may miss a problem.
       if (cycle < 2 || !isWell(assessment)) return;
       const leaders = joinLeaders(assessment);

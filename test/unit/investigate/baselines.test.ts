@@ -11,7 +11,7 @@ const values = { mount: {}, limit: {}, listener: {}, name: {}, package: {} };
 const empty = { pid: 7, paths: {}, certificates: {}, values, rules: {}, clockOffsetMs: 0 };
 const toLines = (text) => [{ line: 1, name: text.split(" ")[0], text }];
 
-it("takes new fingerprints after a change of leader, and expects the lines that it rewrote", async ({
+it("takes new fingerprints after a stop or a change of leader, and expects the lines that were rewritten", async ({
   onTestFinished,
 }) => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-baselines-"));
@@ -51,5 +51,13 @@ it("takes new fingerprints after a change of leader, and expects the lines that 
     "role.conf": toLines("replicaof b 6379"),
     "own.conf": toLines("maxmemory 1gb"),
   });
+
+  await noteAfter(
+    5,
+    assessAltered("redis-replication", "leader-killed", (raw) => raw),
+  );
+  await noteAfter(5, switched);
+  await noteAfter(5, switched);
+  expect(take).toHaveBeenCalledTimes(4);
   expect(failed).not.toHaveBeenCalled();
 });
