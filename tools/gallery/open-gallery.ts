@@ -1,7 +1,7 @@
 import { _electron, chromium, type Page, type Request } from "@playwright/test";
 import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
-import { getGalleryTimeMs } from "./clock";
+import { getGalleryTimeMs, stopGalleryClock } from "./clock";
 import { watchPageErrors } from "./page-errors";
 import { serveGallery } from "./serve";
 
@@ -28,12 +28,14 @@ export async function withGallery(
   const { page, close } = await (browser === "chromium" ? openChromium() : openElectron());
   const errors = new Set<string>();
   watchPageErrors(page, (error) => errors.add(error.stack ?? error.message));
+  const resumeClock = clock === "standing" ? stopGalleryClock() : undefined;
   try {
     // Use a long timeout, because the first page waits until every recorded case in its fleet has been assessed.
     page.setDefaultTimeout(120_000);
     if (clock === "standing") await page.clock.setFixedTime(getGalleryTimeMs());
     await use(page, served.address);
   } finally {
+    resumeClock?.();
     await close();
     served.close();
     for (const error of errors) console.error(error);
