@@ -133,6 +133,8 @@ describe
       ...{ action: "postgresql/rejoin-as-standby", target: "keel-1", name: "ops", purpose: { kind: "test" } },
       ...{ command: "true", rebootTimeoutMs: 60_000, lastStartAt: null, includes: [], maxParallel: 1 },
       ...{ forMs: 60_000, periodMs: 3_600_000, maxAgeMs: 0, mostLines: 100, series: [], rows: [] },
+      // An attached client handles this option itself.
+      isForFirstPage: undefined,
     };
     const values = Object.fromEntries(Object.entries(given).map(([field, value]) => [field, [value]]));
     const outcomes = {};

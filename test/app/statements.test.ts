@@ -11,22 +11,20 @@ import { buildIncidentDetails } from "../../main/incidents/details";
 import { renderIncidentHtml } from "../../main/incidents/export";
 import { findIncidentRecord, groupIncidents } from "../../main/incidents/group";
 import { TranslatorContext, createTranslator } from "../../renderer/i18n/translator";
-import type { ClusterTab } from "../../renderer/state/route";
 import { BackupsPage } from "../../renderer/views/backups/backups-page";
 import { buildBalanceBars } from "../../renderer/views/balance/balance-model";
 import { BalancePage } from "../../renderer/views/balance/balance-page";
 import { ClusterHealthTab } from "../../renderer/views/cluster/overview";
-import { ServersPage } from "../../renderer/views/cluster/servers-page";
 import { ConsistencyPage } from "../../renderer/views/consistency/consistency-page";
 import { groupFleetByStatus } from "../../renderer/views/fleet/fleet-model";
 import { FleetHeadline } from "../../renderer/views/fleet/headline";
 import { LogsView } from "../../renderer/views/logs/logs-view";
-import { MetricsPage } from "../../renderer/views/metrics/metrics-page";
+import { MetricsSection } from "../../renderer/views/metrics/metrics-section";
 import { RecoveryView } from "../../renderer/views/recovery/recovery-view";
 import { buildFakeEventHistory } from "../../tools/gallery/recorded-core";
 import { buildCaseAssessment, buildCaseCluster, listRecordedClusterIds } from "../../tools/gallery/recorded-fleet";
 import { JobsPage } from "../../renderer/views/workloads/jobs-page";
-import { TopicsPage } from "../../renderer/views/workloads/topics-page";
+import { ConsumersSection } from "../../renderer/views/workloads/topics-section";
 
 // Renders every recorded case on every tab, in the report and as an incident, and compares the statements.
 
@@ -81,14 +79,13 @@ function renderCase(clusterId: string) {
     language: "en",
   });
   const summary = buildClusterSummary(cluster, assessment, null);
-  const tabs: Record<ClusterTab, string> = {
+  const tabs = {
     overview: render(createElement(ClusterHealthTab, { assessment, atMs: null })),
     balance: render(createElement(BalancePage, { assessment })),
     consistency: render(createElement(ConsistencyPage, { assessment })),
     jobs: render(createElement(JobsPage, { assessment })),
-    topics: render(createElement(TopicsPage, { assessment })),
-    metrics: render(createElement(MetricsPage, { assessment, metric: null })),
-    servers: render(createElement(ServersPage, { assessment })),
+    consumers: render(createElement(ConsumersSection, { assessment })),
+    metrics: render(createElement(MetricsSection, { assessment, metric: null })),
     backups: render(createElement(BackupsPage, { assessment, isLive: true })),
     logs: render(createElement(LogsView, { assessment, atMs: null })),
     recovery: render(createElement(RecoveryView, { assessment, wanted: null })),

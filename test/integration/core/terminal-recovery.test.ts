@@ -69,7 +69,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
   it("shows the status and the available actions", async () => {
     const { out } = await evenkeel("status demo");
     expect(out).toMatch(
-      /^CLUSTER +ENGINE +HEALTH +BALANCE +CONSISTENCY .*\ndemo +postgresql +(ok|watch) +\w+ +ok +3 +2\s/,
+      /^CLUSTER +ENGINE +HEALTH +BALANCE +CONSISTENCY .*\ndemo +postgresql +(ok|warning) +\w+ +ok +3 +2\s/,
     );
     expect(out).toMatch(/^keel-1 +keel-1 +primary /m);
     expect((await evenkeel("check demo")).out).toMatch(
@@ -103,7 +103,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
       const { code, out } = await evenkeel(`failover demo keel-2${flags}`, more);
       expect([code, out]).toEqual([1, expect.stringContaining("Refused. No commands were sent.")]);
     }
-    expect([await primary(), await json("runs")]).toEqual([undefined, { code: 0, runs: [], total: 0 }]);
+    expect([await primary(), await json("runs")]).toEqual([undefined, { code: 0, runs: [], total: 0, operations: [] }]);
   });
 
   it("fails over after the typed confirmation, and finishes although its terminal hangs up", async () => {
@@ -132,10 +132,8 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     expect(run).toMatchObject({ state: "done", reason: "drill", fingerprint: plan.fingerprint });
   });
 
-  it("rejoins the old primary by fingerprint, once the failover is acknowledged", async () => {
-    const early = await evenkeel("recover demo rejoin-as-standby --yes");
-    expect(early).toEqual({ code: 1, out: expect.stringMatching(/evenkeel runs acknowledge \w{8}/) });
-    await acknowledge();
+  it("rejoins the old primary by fingerprint, although the verified failover is not acknowledged", async () => {
+    expect(await lastRun()).toMatchObject({ needsAcknowledgement: true });
     const { plan } = await json("recover demo rejoin-as-standby --dry-run");
     expect(JSON.stringify(plan)).not.toContain("may-have-diverged");
     const rejoined = await json(`recover demo rejoin-as-standby keel-1 --fingerprint ${plan.fingerprint}`);
