@@ -150,6 +150,8 @@ function toSuggestion(
   findings: readonly Finding[],
 ): SuggestedAction | null {
   if (!hasApplicableTarget(offer)) return null;
+  // Most servers may be down because they were fenced, and a start of the cluster leaves those stopped.
+  if ("fencedAt" in finding.facts && hasRecoveryTrait(offer, "cluster-start")) return null;
   const target = chooseTarget(offer, finding, findings);
   if (target === undefined && offer.targets.length > 0) return null;
   const objections = [...offer.objections, ...(target === undefined ? [] : listObjections(target))];

@@ -45,6 +45,7 @@ describe.skipIf(checkLabRequirements("etcd") !== null)("outages of etcd", { time
     expect.soft(await site.lab.run("e3", "ls /var/lib/etcd/default.copy-*/member/wal")).toContain(".wal");
 
     await site.expectFencedOnReturn(["e1", "e2"]);
+    expect.soft(await site.judge("start-cluster")).toMatch(/^refused .*removed-needs-replacement/);
     await expect(site.lab.run("e2", "timeout 20 systemctl start etcd")).rejects.toThrow(/failed/);
     await site.lab.run("e2", "systemctl stop etcd");
     await site.recover("replace-member", "e1");

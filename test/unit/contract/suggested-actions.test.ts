@@ -40,6 +40,16 @@ describe("the suggested actions for a finding", () => {
     );
   });
 
+  it("do not answer a fenced server with the start of the cluster", () => {
+    const { findings, recoveries } = engines
+      .find(({ id }) => id === "etcd")
+      .open((one) => assessCase(one, "quorum-lost"));
+    const stopped = findings.find(({ kind }) => kind === "stopped");
+    const isStartSuggested = (one) =>
+      listSuggestedActions(one, [one], recoveries).some(({ action }) => action === "etcd/start-cluster");
+    expect([stopped, { ...stopped, facts: { fencedAt: 1 } }].map(isStartSuggested)).toEqual([true, false]);
+  });
+
   it("do not answer a stopped server with the start of another, which may be in maintenance", () => {
     const engine = engines.find(({ id }) => id === "postgresql");
     const { findings, recoveries } = engine.open((opened) => assessCase(opened, "standby-stopped"));

@@ -5,6 +5,7 @@ import { countMajority, describeDataAtStart, getPeerState, wereCreatedAfter } fr
 import {
   findEtcdLeader,
   getQuorumSize,
+  isMemberRemoved,
   listInSyncVoters,
   listVotingMembers,
   type EtcdMember,
@@ -65,6 +66,12 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
   };
 }
 
+/** Without a leader, the member list may be that of a member that has missed a change. */
+export function checkStillMember(snapshot: EtcdSnapshot, target: EtcdMember): Message | null {
+  if (findEtcdLeader(snapshot) === null || !isMemberRemoved(snapshot, target)) return null;
+  return createMessage("etcd/removed-needs-replacement", { member: target.member });
+}
+
 /** etcd takes its member ID from the WAL, so a copy of a peer's directory would run as a second instance of that peer. */
 export function listIdentityBlockers(
   snapshot: EtcdSnapshot,
@@ -72,6 +79,8 @@ export function listIdentityBlockers(
   lookUp: PlanLookup,
 ): readonly Message[] {
   if (target.memberState.kind !== "stopped") return [];
+  const removal = checkStillMember(snapshot, target);
+  if (removal !== null) return [removal];
   const { memberId } = readWal(target, lookUp);
   if (memberId === undefined) return [];
   const isTaken = snapshot.members.some(
