@@ -153,9 +153,11 @@ export async function openOutageSite(target: OutageTarget, watch = false) {
       );
       for (const { runId } of await console.ask("recovery:runs", { clusterId: (await console.read()).clusterId }))
         await console.ended(runId);
-      // The fence makes a start fail.
+      // The fence makes a start fail. Where a start is the way back, its refusal says how to lift the fence.
       for (const member of lost)
-        expect((await listSuggestionsFor(member)).filter((action) => /\/(re)?start-/.test(action))).toEqual([]);
+        for (const action of await listSuggestionsFor(member))
+          if (/\/(re)?start-/.test(action))
+            expect(summarizePlan(await plan(action.split("/")[1], member))).toMatch(/^refused .*fenced/);
     },
     expectNothingLost: async (host: string) => {
       await write(host);
