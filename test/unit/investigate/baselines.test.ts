@@ -19,7 +19,9 @@ it("takes new fingerprints after a stop or a change of leader, and expects the l
   const clock = createFakeClock();
   const files = { "role.conf": toLines("port 6379"), "own.conf": toLines("maxmemory 1gb") };
   const failed = vi.fn();
-  const take = vi.fn(async () => new Map([["a", { ...empty, takenAt: clock.nowMs(), files: { ...files } }]]));
+  const take = vi.fn(() =>
+    Promise.resolve(new Map([["a", { ...empty, takenAt: clock.nowMs(), files: { ...files } }]])),
+  );
   const keeper = createBaselineKeeper({
     clock,
     take,

@@ -47,7 +47,7 @@ it.each([
   const { causes } = await checkUnindexedWrites({
     finding: { facts: { member: "es1", error: unindexedWrites } },
     snapshot: elasticsearch.open((engine) => engine.snapshot(replayCase(engine, "healthy"))),
-    read: async () => ({ kind: "value", value }),
+    read: () => Promise.resolve({ kind: "value", value }),
   });
   expect(causes.map(({ message }) => message.code)).toEqual([code]);
 });
