@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import type { HostPrerequisite, PlanLookup } from "../../../api/recovery";
@@ -50,7 +49,8 @@ function findForeignTimeline(
   // The newest history file describes the server's own timeline only if it has that number.
   const hasOwnHistory = latestTimeline.kind === "value" && latestTimeline.value === timeline;
   const start = hasOwnHistory && timelineSwitches.kind === "value" ? timelineSwitches.value.at(-1) : undefined;
-  return start === undefined || history.some((left) => isDeepStrictEqual(left, start)) ? null : timeline;
+  if (start === undefined) return null;
+  return history.some((left) => left.timeline === start.timeline && left.endBytes === start.endBytes) ? null : timeline;
 }
 
 /**
