@@ -99,6 +99,8 @@ ek_enforce() {
     sleep 1
   done
   cd /
+  # The login's own TERM may arrive while sudo starts.
+  trap '' TERM
   exec sudo -n -u "$1" /bin/sh -s
 }
 ek_effect() {
