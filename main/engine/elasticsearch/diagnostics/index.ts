@@ -58,8 +58,9 @@ export const checkUnindexedWrites: Check<SearchSnapshot> = async ({
   const full = fields.value.indices.find(({ fieldCount, limit }) => fieldCount >= limit - fieldsPerDocument);
   if (full === undefined) return { causes: [mismatch] };
   const { index, fieldCount, limit } = full;
-  const command = buildFieldLimitCommand(full);
-  return { causes: [createCause("elasticsearch/cause.fields-used-up", { index, fieldCount, limit, command })] };
+  const params = { index, fieldCount, limit, command: buildFieldLimitCommand(full) };
+  // No counter says which index refuses the documents.
+  return { causes: [createCause("elasticsearch/cause.fields-used-up", params, { certainty: "likely" })] };
 };
 
 export const searchDiagnostics: EngineDiagnostics<typeof searchSettings, SearchSnapshot> = {
