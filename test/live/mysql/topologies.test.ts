@@ -82,7 +82,8 @@ CHANGE MASTER TO master_host = '${lab.host("ma2").address}', ${login}, master_us
       lab.run(host, `echo '${option}' >>${mariadbOptionFile}; systemctl restart mariadb`);
     await Promise.all([restartWith("ma1", "binlog_do_db = lab"), restartWith("ma3", "slave_skip_errors = all")]);
     await sql("ma3", `SET sql_log_bin = 0; ${buildInsertRowsSql(1)}`);
-    await sql("ma1", `CREATE DATABASE orders; ${buildInsertRowsSql(1)}`);
+    // A statement is filtered by its default database.
+    await sql("ma1", `CREATE DATABASE orders; USE lab; ${buildInsertRowsSql(1)}`);
     await until((now) => String(findFacts(now, "ConflictsHidden")?.["settings"]).includes("Slave_skipped_errors"));
     expect
       .soft(await describePlan("switchover", "ma3"))
