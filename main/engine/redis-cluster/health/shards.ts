@@ -118,9 +118,9 @@ export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard):
   if (!hasUnreassignedSlots(snapshot, master)) return false;
   // Even if its host shows the master as stopped or hung, require the other cluster nodes to agree, because Evenkeel
   // may have polled the wrong address or the master may just be slow. They agree if they flag the master as failing or,
-  // for a stopped master, if they have lost their links to it, which happens sooner.
+  // for a stopped master, if most have lost their links to it, which happens sooner.
   if (node !== null && isServerDown(node))
-    return master.failure !== "none" || (node.memberState.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
+    return master.failure !== "none" || (node.memberState.kind === "stopped" && haveMostPeersLostLink(snapshot, master));
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));
 }
 
@@ -133,11 +133,16 @@ function hasUnreassignedSlots(snapshot: ClusterSnapshot, master: ClusterNodesEnt
   return subtractSlotRanges(master.ranges, others).length > 0;
 }
 
-function isLinkedToAnyPeer({ nodes }: ClusterSnapshot, { id }: ClusterNodesEntry): boolean {
-  return nodes.some(
-    (viewer) =>
-      viewer.nodes.kind === "value" && viewer.nodes.value.some((one) => one.id === id && !one.isMyself && one.isLinked),
-  );
+/**
+ * One peer's link proves nothing: a node tries to reconnect ten times a second, and shows the link as connected until
+ * the attempt has failed.
+ */
+function haveMostPeersLostLink({ nodes }: ClusterSnapshot, { id }: ClusterNodesEntry): boolean {
+  const views = nodes
+    .flatMap((viewer) => (viewer.nodes.kind === "value" ? viewer.nodes.value : []))
+    .filter((entry) => entry.id === id && !entry.isMyself);
+  const linkedCount = views.filter(({ isLinked }) => isLinked).length;
+  return linkedCount === 0 || linkedCount < views.length / 2;
 }
 
 function isReachable(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): boolean {

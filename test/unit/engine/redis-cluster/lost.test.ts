@@ -50,8 +50,12 @@ describe("a master whose host shows no process", () => {
     expect(lost(() => ({ failure: "none", isLinked: false }))).toEqual([name]);
   });
 
-  it("is not lost while another node is connected to it, because the probe may be using the wrong port", () => {
-    expect(lost((viewer) => ({ failure: "none", isLinked: viewer === "r6" }))).toEqual([]);
+  it("stays lost while one node tries to reconnect, which it shows as a link", () => {
+    expect(lost((viewer) => ({ failure: "none", isLinked: viewer === "r6" }))).toEqual([name]);
+  });
+
+  it("is not lost while most nodes are connected to it, because the probe may be using the wrong port", () => {
+    expect(lost((viewer) => ({ failure: "none", isLinked: !["r5", "r6"].includes(viewer) }))).toEqual([]);
   });
 
   it("is lost on the other nodes' reports alone only if they have agreed on the failure", () => {
