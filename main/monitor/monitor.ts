@@ -314,7 +314,9 @@ export function createMonitor(options: MonitorDeps): Monitor {
       uncheckedNodes: new Set(),
       taken: new Map(),
       pace: createPollScheduler({
-        pauseMs: () => spread(getPauseMs(entry), entry.assessment?.cycle ?? 0),
+        // A second poll also reads logs and takes fingerprints, so bringing it forward would delay the first polls.
+        pauseMs: () =>
+          queue.hasFirstPollsWaiting() ? getPauseMs(entry) : spread(getPauseMs(entry), entry.assessment?.cycle ?? 0),
         runLimited: (task, isRequested) => queuePoll(entry, task, isRequested),
         // Log a polling error instead of letting it crash the process. Errors from a cluster that has been removed are
         // not logged, because closing its connections causes them.

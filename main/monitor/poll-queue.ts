@@ -17,6 +17,8 @@ export interface PollQueue {
   run(ticket: PollTicket, poll: () => Promise<void>): Promise<void>;
   /** Returns true if polls are waiting for a slot of the slow lane. */
   isCongested(): boolean;
+  /** Returns true while some cluster waits for its first poll. */
+  hasFirstPollsWaiting(): boolean;
 }
 
 /** The shortest timeout of a probe. A poll that takes this long has probably waited for one. */
@@ -47,6 +49,7 @@ export function createPollQueue(): PollQueue {
       return total.run(() => working.run(poll, maxWorkMs, isUrgent), maxHoldMs, isUrgent);
     },
     isCongested: () => lanes.slow.total.queuedCount > 0,
+    hasFirstPollsWaiting: () => lanes.first.working.queuedCount > 0 || lanes.first.total.queuedCount > 0,
   };
 }
 

@@ -8,7 +8,7 @@ import { createFakeEngine, fakeCluster } from "../../support/fake-service";
 const pauseMs = 5_000;
 const timeoutMs = 8_000;
 
-async function watchFleet(size: number) {
+async function watchFleet(size: number, { intervalMs = pauseMs, share = 1, pollMs = 20 } = {}) {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"] });
   const names = Array.from({ length: size }, (_, at) => `c${at}`);
   const [slow, recovering, inProgress] = [new Set<string>(), new Set<string>(), new Set<string>()];
@@ -25,7 +25,7 @@ async function watchFleet(size: number) {
       peak.count = Math.max(peak.count, inProgress.add(node).size);
       await new Promise<void>((resolve) => {
         waiting.add(resolve);
-        setTimeout(resolve, slow.has(node) ? timeoutMs : 20);
+        setTimeout(resolve, slow.has(node) ? timeoutMs : pollMs);
       });
       inProgress.delete(node);
       return {};
@@ -33,10 +33,10 @@ async function watchFleet(size: number) {
     getEngineForCluster: () => engine,
     host: engine,
     loadPastMetrics: () => Promise.resolve({ days: new Map(), usual: new Map() }),
-    pauseMs: () => pauseMs,
-    getMaxPauseMs: () => pauseMs,
+    pauseMs: () => intervalMs,
+    getMaxPauseMs: () => intervalMs,
     usedMs: () => 0,
-    random: () => 1,
+    random: () => share,
     watch: true,
     isRecovering: (clusterId) => recovering.has(clusterId),
     announce: ({ clusterId }) => polledAt.set(clusterId, Date.now()),
@@ -94,4 +94,17 @@ it("keeps a healthy cluster, a new problem and a recovery ahead of clusters that
   expect(oldestMs.recovered).toBeLessThanOrEqual(pauseMs + timeoutMs);
   expect(oldestMs.newlySlow).toBeLessThanOrEqual(pauseMs + 2 * timeoutMs);
   expect(oldestMs.other).toBeGreaterThan(4 * timeoutMs);
+});
+
+it("spreads its polls only once no cluster waits for its first", async () => {
+  // The first polls take 20 seconds in all, and a shortened interval is 5 seconds.
+  const { names, getAgeMs } = await watchFleet(10 * pollLimits.first.working, {
+    intervalMs: 50_000,
+    share: 0.1,
+    pollMs: 2_000,
+  });
+  await vi.advanceTimersByTimeAsync(26_000);
+  expect(getAgeMs(names[0])).toBeGreaterThan(25_000);
+  await vi.advanceTimersByTimeAsync(33_000);
+  expect(getAgeMs(names[0])).toBeLessThan(3_000);
 });
