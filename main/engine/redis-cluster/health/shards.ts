@@ -120,7 +120,9 @@ export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard):
   // may have polled the wrong address or the master may just be slow. They agree if they flag the master as failing or,
   // for a stopped master, if most have lost their links to it, which happens sooner.
   if (node !== null && isServerDown(node))
-    return master.failure !== "none" || (node.memberState.kind === "stopped" && haveMostPeersLostLink(snapshot, master));
+    return (
+      master.failure !== "none" || (node.memberState.kind === "stopped" && haveMostPeersLostLink(snapshot, master))
+    );
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));
 }
 
