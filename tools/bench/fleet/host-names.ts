@@ -15,10 +15,12 @@ const fleetSshPort = 2222;
 /**
  * Starts an SSH server whose sessions see only the processes that exist now, as on a real host. Otherwise every probe that
  * looks for a process would scan the sessions of all the host's other names. The load is fixed for the same reason.
+ * Each link gets the owner of its process, from which discovery takes a server's account.
  */
 const fleetSshdScript = `mkdir /run/real-proc /run/few-proc
 mount --bind /proc /run/real-proc
 ln -s /run/real-proc/* /run/few-proc
+for link in /run/few-proc/[0-9]*; do [ ! -e $link ] || chown -h --reference=$link/ $link; done
 rm -f /run/few-proc/loadavg /run/few-proc/pressure
 echo '0.10 0.10 0.10 1/100 1' >/run/few-proc/loadavg
 usermod -p '*' root
