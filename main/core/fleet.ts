@@ -103,10 +103,11 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
     const clusters = deps.inventory.read();
     // Send all clusters to the UI only if the list of saved clusters changed. Otherwise the cost of each poll would
     // grow with the number of clusters.
-    if (clusters !== emittedInventory) return publish();
-    syncLogins();
+    if (clusters === emittedInventory) syncLogins();
+    else publish();
     const cluster = clusters.find((one) => one.clusterId === clusterId);
-    if (cluster === undefined) return;
+    // A cluster whose settings have just changed is polled anew, and has no result yet.
+    if (cluster === undefined || deps.monitor.latest(clusterId) === null) return;
     const row = buildRow(cluster);
     const [before, nowMs] = [publishedRows.get(clusterId), deps.clock.nowMs()];
     publishedRows.set(clusterId, row);
