@@ -78,7 +78,10 @@ systemctl daemon-reload; systemctl start cache`);
       const console = site.openConsole({ account: "admin", password: "secret" });
       await addCluster(console, third.name, engine, 3);
       expect(await console.plan(`${engine}/switchover`, second.name)).toMatchObject({
-        objections: [{ code: `${engine}/masterauth-missing` }],
+        objections: [
+          { code: `${engine}/masterauth-missing` },
+          { code: "connections/fails.promotion", facts: { member: first.name, peer: second.name } },
+        ],
       });
       await site.run(
         first,
