@@ -43,6 +43,7 @@ import {
   getHeldGtids,
   isKeptDown,
   joinNames,
+  selectComparableGtids,
   listConnectedReplicas,
   selectClusterGtids,
 } from "./history";
@@ -364,11 +365,7 @@ export const {
       .find((one) => one !== null) ?? null,
   notDiverged: (now: Now, params: Pair) =>
     checkPair(now, params, (server, primary) =>
-      checkNoExtraGtids(
-        server.member,
-        selectClusterGtids(now, server, server.memberState.state.gtids.history),
-        primary,
-      ),
+      checkNoExtraGtids(server.member, selectComparableGtids(now, server, primary), primary),
     ),
   /** Passes if `gtids` are all that the primary lacks, and the two servers' histories part exactly after `kept`. */
   divergedOnlyBy: (now: Now, { gtids, kept, ...params }: Pair & Transactions & { readonly kept: Gtids }) =>

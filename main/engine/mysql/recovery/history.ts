@@ -11,6 +11,7 @@ import {
 } from "../gtid";
 import { startsReadOnly } from "../readings/option-files";
 import type { DataFiles } from "../readings/recovery-probes";
+import { acceptsWrites } from "../readings/server-state";
 import {
   findChannelSource,
   findSolePrimary,
@@ -183,6 +184,28 @@ export function selectClusterGtids({ servers }: MysqlSnapshot, replica: RunningS
     gtids,
     (origin) => origins.includes(origin) || filterGtidsByServer(known, (one) => one === origin) !== "",
   );
+}
+
+/**
+ * Leaves out the primary's own transactions while they still flow to the server, which may have been read a moment later.
+ * If the primary had lost them, it would have refused the server's receiver.
+ */
+export function selectComparableGtids(snapshot: MysqlSnapshot, server: RunningServer, primary: RunningServer): Gtids {
+  const gtids = selectClusterGtids(snapshot, server, server.memberState.state.gtids.history);
+  const { state } = primary.memberState;
+  if (!acceptsWrites(state) || !receivesFrom(snapshot, server, primary)) return gtids;
+  return filterGtidsByServer(gtids, (origin) => origin !== getGtidOrigin(state));
+}
+
+/** Returns true if running receivers lead from `origin` to `replica`, directly or through other servers. */
+function receivesFrom({ servers }: MysqlSnapshot, replica: RunningServer, origin: RunningServer): boolean {
+  const upstream = new Set([replica]);
+  for (const server of upstream) {
+    const connected = listClusterChannels(server).filter(({ receiver }) => receiver === "running");
+    for (const source of connected.map((channel) => findChannelSource(servers, server, channel)))
+      if (source !== null && isRunning(source)) upstream.add(source);
+  }
+  return upstream.has(origin);
 }
 
 /** Returns whether a server has a source, or null if it does not respond and nothing shows that. */

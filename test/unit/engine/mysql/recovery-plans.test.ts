@@ -463,6 +463,24 @@ it("makes only the idle one of two masters read-only", () => {
   expect(open(members).targets("make-read-only")).toEqual(["db2", "db1 master-is-active"]);
 });
 
+it.each([
+  ["it still receives them", "db1", "running", "0-1-60,0-2-72", undefined],
+  ["it receives them through another server", "db3", "running", "0-1-60,0-2-72", undefined],
+  ["its receiver has stopped", "db1", "stopped", "0-1-60,0-2-72", "mysql/has-diverged"],
+  ["its source's receiver has stopped", "db3", "stopped", "0-1-60,0-2-72", "mysql/has-diverged"],
+  ["it has one of its own too", "db1", "running", "0-2-72,0-1-73", "mysql/has-diverged"],
+])(
+  "judges a server that shows more of the primary's writes than the primary: %s",
+  (_, member, receiver, gtids, code) => {
+    const { snapshot } = open([
+      running(1, gtids, { source: 2, channel: { receiver } }),
+      running(2, "0-1-60,0-2-71"),
+      running(3, gtids, { source: 1, channel: { receiver: "running" } }),
+    ]);
+    expect(checks.notDiverged(snapshot, { member, primary: "db2" })?.code).toBe(code);
+  },
+);
+
 it("runs no recovery for asynchronous replication on Galera", () => {
   const cluster = open(
     [1, 2].map((id) => running(id, "0-1-90", { variables: { galera: { name: "g", addresses: [] } } })),
