@@ -26,7 +26,8 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
     );
     const found = await app.until((now) => listNewErrors(now).some(({ level }) => level === "degraded"), 200_000);
     expect(listNewErrors(found)).toMatchObject([{ facts: { member: "p1", pattern: "postgresql/log.corruption" } }]);
-    expect((await listPatterns()).slice(0, 2)).toMatchObject([
+    // The standbys' starts come before all other patterns.
+    expect((await listPatterns()).filter(({ event }) => event === null).slice(0, 2)).toMatchObject([
       { novelty: "new", kind: "error", template: "invalid page in block <*> of relation <*>" },
       { novelty: "new", kind: "client-error", template: "division by zero" },
     ]);
