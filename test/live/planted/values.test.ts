@@ -49,7 +49,11 @@ it.skipIf(checkLabRequirements(...recipes) !== null)(
     expect.soft(outputs.filter(({ misfit }) => misfit).map(({ source, misfit }) => [source, misfit])).toEqual([]);
     const answered = new Set(outputs.filter(({ isAnswered }) => isAnswered !== false).map(({ source }) => source));
     const refused = outputs.filter(({ source }) => !answered.has(source));
-    expect.soft(Object.fromEntries(refused.map(({ source, text }) => [source, text]))).toEqual({});
+    // None of these engines runs jobs, so the text of a job's failure is not searched.
+    expect.soft(Object.fromEntries(refused.map(({ source, text }) => [source, text]))).toEqual({
+      "jobs:read": expect.stringContaining("jobs/unsupported"),
+      "tool jobs": expect.stringContaining("supplies no runs of jobs"),
+    });
   },
   900_000,
 );
@@ -89,7 +93,11 @@ async function plantAndCollect(lab, input) {
       mostLines: [5_000],
       periodMs: [3_600_000],
       series: [[]],
-      purpose: [{ kind: "test" }],
+      purpose: [{ kind: "test" }, { kind: "copy", moment: { kind: "latest" }, keepMs: 60_000 }],
+      source: [
+        undefined,
+        { tool: "dump", node: input.leader, location: "/var/backups/*.sql", account: "", everyMs: 60_000 },
+      ],
       rows: [[]],
       window: [{ fromMs: startedAtMs, untilMs: Date.now() }],
     },
