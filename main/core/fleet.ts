@@ -106,7 +106,7 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
     if (clusters === emittedInventory) syncLogins();
     else publish();
     const cluster = clusters.find((one) => one.clusterId === clusterId);
-    // A cluster whose settings have just changed is polled anew, and has no result yet.
+    // A cluster whose settings have just changed has no result until its next poll.
     if (cluster === undefined || deps.monitor.latest(clusterId) === null) return;
     const row = buildRow(cluster);
     const [before, nowMs] = [publishedRows.get(clusterId), deps.clock.nowMs()];

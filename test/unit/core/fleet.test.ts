@@ -37,7 +37,7 @@ it("announces the result of the first poll, and of the first after the saved clu
   expect(levels).toEqual(["ok", "ok"]);
 });
 
-it("announces no result for a cluster that must be polled anew", () => {
+it("announces no result for a cluster whose settings have just changed", () => {
   const { cluster, state, levels, poll } = startFleet();
   state.clusters = [{ ...cluster, members: cluster.members.slice(1) }];
   poll();
