@@ -80,8 +80,9 @@ export function createPasswordAuthenticator(login: ResolvedLogin, deps: LoginDep
         }),
       );
       if (response.kind !== "secret") {
+        // Declining pauses the account's password logins, so this attempt reports what every later one will.
         secrets.declined(login.user);
-        errors.failure = new SshError("login-cancelled", login.host, params);
+        errors.failure = new SshError("password-stopped", login.host, params);
         return null;
       }
       const password = { bytes: Buffer.from(response.secret, "utf8"), reportResult: response.reportResult };

@@ -91,7 +91,7 @@ export function createLoginPasswordSource(
         // Reject a password that contains a newline, because ssh would read only its first line.
         if (response.kind !== "secret" || response.secret.includes("\n")) {
           secrets.declined(user);
-          throw new SshError("login-cancelled", node, { user });
+          throw new SshError("password-stopped", node, { user });
         }
         const password = { bytes: Buffer.from(response.secret, "utf8"), reportResult: response.reportResult };
         secrets.given(user, host, password, response.forAllHosts === true);

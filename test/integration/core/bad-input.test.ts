@@ -279,7 +279,6 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     const known = join(directory, "known_by_password");
     writeFileSync(known, `[${address}]:${sshd.port} ${sshd.hostKeys[0] ?? ""}\n`);
     trouble.configure(`Port ${sshd.port}`, `User ${account.name}`, `UserKnownHostsFile ${known}`);
-    // A command polls twice, and the second poll does not repeat a prompt that nobody answered.
     await expectReported({
       en: /Password login for \S+ was not attempted on keel-3, because .* a prompt was not answered/,
       zh: /登录提示未得到响应，因此未在 keel-3 上尝试 \S+ 的密码登录/,

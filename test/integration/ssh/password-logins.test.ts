@@ -147,7 +147,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
     const secrets = createSessionSecrets();
     const hosts = ["127.0.0.2", "127.0.0.3"].map((hostName) => login(pam, "evk-plain", { hostName }));
     const outcomes = await Promise.all(hosts.map((host) => tryConnect(host, { prompter: fakeUser, secrets })));
-    expect(outcomes.sort()).toEqual(["login-cancelled", "password-stopped"]);
+    expect(outcomes).toEqual(["password-stopped", "password-stopped"]);
     expect(listPromptKinds(fakeUser)).toEqual(["password"]);
   });
 
