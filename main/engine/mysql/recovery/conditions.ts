@@ -43,8 +43,8 @@ import {
   getHeldGtids,
   isKeptDown,
   joinNames,
-  selectComparableGtids,
   listConnectedReplicas,
+  omitFlowingGtids,
   selectClusterGtids,
 } from "./history";
 import { compareVersionToBound } from "../../shared/versions";
@@ -364,9 +364,10 @@ export const {
       )
       .find((one) => one !== null) ?? null,
   notDiverged: (now: Now, params: Pair) =>
-    checkPair(now, params, (server, primary) =>
-      checkNoExtraGtids(server.member, selectComparableGtids(now, server, primary), primary),
-    ),
+    checkPair(now, params, (server, primary) => {
+      const gtids = selectClusterGtids(now, server, server.memberState.state.gtids.history);
+      return checkNoExtraGtids(server.member, omitFlowingGtids(now, server, primary, gtids), primary);
+    }),
   /** Passes if `gtids` are all that the primary lacks, and the two servers' histories part exactly after `kept`. */
   divergedOnlyBy: (now: Now, { gtids, kept, ...params }: Pair & Transactions & { readonly kept: Gtids }) =>
     checkPair(now, params, ({ member, memberState: { state } }, primary) => {

@@ -190,8 +190,12 @@ export function selectClusterGtids({ servers }: MysqlSnapshot, replica: RunningS
  * Leaves out the primary's own transactions while they still flow to the server, which may have been read a moment later.
  * If the primary had lost them, it would have refused the server's receiver.
  */
-export function selectComparableGtids(snapshot: MysqlSnapshot, server: RunningServer, primary: RunningServer): Gtids {
-  const gtids = selectClusterGtids(snapshot, server, server.memberState.state.gtids.history);
+export function omitFlowingGtids(
+  snapshot: MysqlSnapshot,
+  server: RunningServer,
+  primary: RunningServer,
+  gtids: Gtids,
+): Gtids {
   const { state } = primary.memberState;
   if (!acceptsWrites(state) || !receivesFrom(snapshot, server, primary)) return gtids;
   return filterGtidsByServer(gtids, (origin) => origin !== getGtidOrigin(state));

@@ -481,6 +481,18 @@ it.each([
   },
 );
 
+it.each([
+  ["they still flow to it", "running", []],
+  ["its source no longer receives them", "stopped", ["warning.discards-relay-log"]],
+])("judges a relay log with more of the primary's writes than the primary shows: %s", (_, receiver, expected) => {
+  const cluster = open([
+    running(1, "0-1-71"),
+    running(2, "0-1-71", { source: 1, channel: { receiver } }),
+    running(3, "0-1-70", { source: 2, channel: { receiver: "running", retrieved: "0-1-73" } }),
+  ]);
+  expect(cluster.plan("point-at-primary", "db3").codes).toEqual(expected);
+});
+
 it("runs no recovery for asynchronous replication on Galera", () => {
   const cluster = open(
     [1, 2].map((id) => running(id, "0-1-90", { variables: { galera: { name: "g", addresses: [] } } })),

@@ -25,7 +25,7 @@ import {
   listRoleAssumptions,
   listSolePrimaryBlockers,
 } from "../conditions";
-import { countExtraTransactions, getReplicatedGtids } from "../history";
+import { countExtraTransactions, getReplicatedGtids, omitFlowingGtids } from "../history";
 import { planSaveRole, willStartReadOnly } from "../saved-role";
 import { getCurrentValues } from "../semi-sync";
 import { buildReplicaStatement } from "../sql";
@@ -96,9 +96,9 @@ function assessRelayLogLoss(
   const { member, memberState } = replica;
   const { state } = memberState;
   const isApplied = countMissingTransactions(state.gtids.executed, getReceivedGtids(state)) === 0n;
-  const count = isApplied
-    ? 0
-    : countExtraTransactions(getReplicatedGtids(snapshot, replica), primary.memberState.state.gtids.history);
+  if (isApplied) return {};
+  const received = omitFlowingGtids(snapshot, replica, primary, getReplicatedGtids(snapshot, replica));
+  const count = countExtraTransactions(received, primary.memberState.state.gtids.history);
   return count === 0
     ? {}
     : assessMissingWrites({ message: createMessage("mysql/warning.discards-relay-log", { member, count }) });
