@@ -63,7 +63,7 @@ export function assessHdfsFailureImpact(
       .filter(({ memberState }) => memberState.kind === "observer")
       .map(({ member }) => ({ member, level: "ok", outcome: createMessage("hdfs/gone.others") }) as const),
     ...assessControllerLoss(snapshot, nameNodeImpacts),
-    ...assessJournalNodeLoss(snapshot, failedMembers),
+    ...assessJournalNodeLoss(snapshot, active, failedMembers),
     ...assessDataNodeLoss(snapshot, view, failedMembers),
   ];
 }
@@ -142,17 +142,31 @@ function assessControllerLoss(
 
 /**
  * Predicts the effect of losing each JournalNode that responds. The active NameNode shuts down without a quorum of those
- * that it writes to. One that it skips does not count for a successor either, since nothing shows that it could be reached.
+ * that it writes to.
  */
-function assessJournalNodeLoss(snapshot: HdfsSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+function assessJournalNodeLoss(
+  snapshot: HdfsSnapshot,
+  active: NameNode,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
   const { has, members, skipped } = findWrittenJournals(snapshot);
   const needs = getJournalQuorumSize(snapshot);
   if (needs === null || has < needs) return [];
   const countLostWith = createLossCounter(members, failedMembers);
-  return [...members, ...skipped].map((member) => {
-    const isEnough = skipped.includes(member) || has - countLostWith(member) >= needs;
-    const outcome = createMessage(isEnough ? "hdfs/gone.others" : "hdfs/gone.journals");
-    return { member, level: isEnough ? "ok" : "critical", outcome };
+  const behind = snapshot.journalNodes
+    .filter(({ member, answer }) => answer.kind === "value" && !members.includes(member) && !failedMembers.has(member))
+    .map(({ member }) => member);
+  return [...members, ...skipped].map((member): FailureImpact => {
+    const left = has - countLostWith(member);
+    if (skipped.includes(member) || left >= needs)
+      return { member, level: "ok", outcome: createMessage("hdfs/gone.others") };
+    if (left + behind.length < needs)
+      return { member, level: "critical", outcome: createMessage("hdfs/gone.journals") };
+    const facts = { behind: behind.join(", ") };
+    if (!failedMembers.has(active.member))
+      return { member, level: "critical", outcome: createMessage("hdfs/gone.journals-behind", facts) };
+    // A successor starts a new segment, which every JournalNode may join. Nothing shows that it could reach these.
+    return { member, level: "unknown", outcome: createMessage("hdfs/gone.successor-journals", facts) };
   });
 }
 

@@ -54,7 +54,10 @@ describe.skipIf(why !== null)(`readiness of a platform ${why ?? ""}`, { timeout:
       const listProblems = async () => {
         await app.ask("cluster:refresh", { clusterId });
         const { findings } = await app.ask("cluster:read", { clusterId });
-        return findings.filter(({ level }) => level !== "watch").map(({ code }) => code);
+        // A JournalNode that has started again is no part of the quorum until the next segment of the edit log.
+        return findings
+          .filter(({ level, code }) => level !== "watch" || code === "hdfs/JournalNodesSkipped")
+          .map(({ code }) => code);
       };
       await expect.poll(listProblems, { timeout: 180_000, interval: 2_000 }).toEqual([]);
     }

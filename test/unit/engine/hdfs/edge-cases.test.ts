@@ -267,18 +267,23 @@ it("warns that losing a DataNode may lose blocks if the replication factor is 1"
   expect([ends(1), ends(2)]).toEqual([["critical"], ["ok"]]);
 });
 
-it("counts a JournalNode that lags neither for the active NameNode nor for its successor", () => {
+it.each([
+  ["the standby's host", ["h2"], "critical hdfs/gone.journals-behind"],
+  ["the active NameNode's host", ["h1"], "unknown hdfs/gone.successor-journals"],
+  ["both", ["h1", "h2"], "critical hdfs/gone.journals"],
+  ["the active NameNode's host and its own", ["h1", "h3"], "critical hdfs/gone.journals"],
+])("does not rely on a JournalNode that lags when it predicts the loss of %s", (_, hosts, expected) => {
   const snapshot = buildHdfsSnapshot(recorded("healthy"));
   const journalNodes = snapshot.journalNodes.map((one) =>
     one.member === "h3:journalnode" && one.answer.kind === "value"
       ? { ...one, answer: { ...one.answer, value: { ...one.answer.value, lag: 5 } } }
       : one,
   );
-  const readLevelWithout = (host: string) =>
-    assessHdfsFailureImpact({ ...snapshot, journalNodes }, new Set([`${host}:namenode`, `${host}:journalnode`])).find(
-      ({ member }) => member === `${host}:journalnode`,
-    )?.level;
-  expect(["h1", "h2"].map(readLevelWithout)).toEqual(["critical", "critical"]);
+  const failed = new Set(hosts.flatMap((host) => [`${host}:namenode`, `${host}:journalnode`]));
+  const impact = assessHdfsFailureImpact({ ...snapshot, journalNodes }, failed).find(
+    ({ member }) => member === `${hosts[0]}:journalnode`,
+  );
+  expect(`${impact?.level} ${impact?.outcome.code}`).toBe(expected);
 });
 
 /** Runs the first step of the plan and returns the resulting exclude file. */
