@@ -10,7 +10,8 @@ async function leaveTwoStandbys({ lab }, active: string) {
     "h3",
     `echo Y | runuser -u hdfs -- hdfs haadmin -ns lab -transitionToStandby --forcemanual ${active.replace("h", "nn")}`,
   );
-  return () => Promise.all(hosts.map((host) => lab.run(host, "systemctl start hadoop-hdfs-zkfc")));
+  // Evenkeel's advice starts the controllers, the active NameNode's first. In another order, both NameNodes become active.
+  return () => Promise.resolve();
 }
 
 const siteFile = "/etc/hadoop/conf/hdfs-site.xml";
