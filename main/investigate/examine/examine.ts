@@ -33,6 +33,7 @@ import { checkDirectories } from "../../engine/shared/investigate/check-paths";
 import { checkServerProcess } from "../../engine/shared/investigate/check-process";
 import { isInside } from "../../engine/shared/investigate/disk-usage";
 import { explainSystemError, findAnsweredSystemError } from "../../engine/shared/investigate/system-errors";
+import { checkDisplacedServer } from "../../engine/shared/network/port-conflict";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { Baseline } from "./baselines";
 import type { ServerComparison } from "./compare";
@@ -119,6 +120,8 @@ function followsFromStop(inquiry: Inquiry<unknown>): boolean {
 async function checkUnreadProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
   const [server] = selectSubject(inquiry);
   if (server === undefined) return {};
+  const displaced = await checkDisplacedServer(inquiry);
+  if (hasCause(displaced)) return displaced;
   const text = findAnsweredSystemError(inquiry.finding);
   const answer = text === null ? [] : [{ member: server.member, node: server.node, at: null, text, explanation: null }];
   const cause = await explainSystemError(inquiry, server, answer);

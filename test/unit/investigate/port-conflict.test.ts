@@ -13,6 +13,7 @@ import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine as redis } from "../../../main/engine/redis-cluster";
 import { checkPortConflict } from "../../../main/engine/shared/network/port-conflict";
 import { zookeeper } from "../../../main/engine/zookeeper";
+import { createExamination } from "../../../main/investigate/examine/examine";
 import { editCase } from "../../support/field-cases";
 import { createInquiry, createServer } from "../../support/inquiry";
 
@@ -110,11 +111,30 @@ it.runIf(process.platform === "linux")("finds a real listener, and then that it 
   expect(await findCauses(redis, log, respond)).toMatchObject([{ name: "port-was-taken" }]);
 });
 
-it("does not take a silent program on the port for a server that has no process", () => {
-  const { findings } = editCase(zookeeper, "leader-killed")
-    .fail(/z3/, ["srvr"], "wire/silent", { service: "ZooKeeper", node: "z3", deadlineMs: 3_000 })
+it.each([
+  ["zookeeper", /z3/, "srvr"],
+  ["etcd", /./, "status"],
+  ["kafka", /q1/, "served"],
+  ["mysql", /ma1/, "variables"],
+  ["postgresql", /./, "state"],
+  ["patroni", /./, "status"],
+])("does not take a silent program on the port for a server of %s that has no process", (name, members, probe) => {
+  const { findings } = editCase(engines[name], name === "postgresql" ? "primary-killed" : "leader-killed")
+    .fail(members, [probe], "wire/silent", { service: name, node: "a", deadlineMs: 3_000 })
     .assess();
-  expect(JSON.stringify(findings.find(({ code }) => code === "zookeeper/ServerNotRead"))).toContain(
-    "zookeeper/port-without-process",
-  );
+  expect(findings.filter(({ reason }) => reason?.code === `${name}/port-without-process`)).toHaveLength(1);
+});
+
+it.each([
+  ["redis-cluster/port-without-process", ["redis-cluster/cause.port-taken"]],
+  ["wire/login-refused", []],
+])("examines the port of a server that cannot be read because of %s", async (code, expected) => {
+  const server = createServer("a");
+  const subject = { kind: "member", member: "a" };
+  const doubt = { code: "redis-cluster/NodeNotRead", level: "unknown", subject, reason: { code, facts: {} } };
+  const respond = ({ command }) => (command?.argv.at(-1) === "18EB" ? nginx : undefined);
+  const inquiry = createInquiry(redis, doubt, { servers: [server], logs: { a: redisLog(6379) }, respond });
+  const compare = () => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
+  const { causes = [] } = await createExamination({ links: [], compare })(inquiry, {});
+  expect(causes.map(({ message }) => message.code)).toEqual(expected);
 });

@@ -11,7 +11,6 @@ import { readStorageIdentity } from "../safety/storage";
 import { getLogDirectoryPaths } from "../settings";
 import { findServer, type KafkaSnapshot } from "../snapshot";
 import { lookUpClusterId } from "../zookeeper";
-import { checkPortConflict } from "../../shared/network/port-conflict";
 import { listExitChecks, type OutputFile } from "../../shared/process/exit-checks";
 import { checkControllerLinks } from "./peers";
 
@@ -67,11 +66,3 @@ const nameForeignDirectory: Refiner<KafkaSnapshot> = (_inquiry, server, { quotes
     causes: [createCause("kafka/cause.foreign-directory", facts, { commands, recoveries: [] })],
   });
 };
-
-/** Another program on its port keeps a server that has exited from counting as stopped. */
-export const checkDisplacedServers = checkPortConflict<KafkaSnapshot>("kafka", ({ servers, snapshot }) =>
-  servers.filter(({ member, isStopped }) => {
-    const liveness = findServer(snapshot, member)?.liveness;
-    return !isStopped && liveness?.kind === "value" && liveness.value.kind === "not-running";
-  }),
-);

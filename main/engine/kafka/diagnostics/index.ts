@@ -6,7 +6,6 @@ import { checkProcesses } from "../../shared/investigate/check-peers";
 import type { kafkaSettings } from "../settings";
 import { findServer, type KafkaSnapshot } from "../snapshot";
 import { explainTopicSize, listKafkaFiles } from "./disk";
-import { checkDisplacedServers } from "./exit";
 import {
   checkAbsentReplicas,
   checkControllerLinks,
@@ -36,7 +35,6 @@ export const controllerChecks = [checkControllerLinks(selectSubject), checkLogin
 const laggingControllers = selectNamedIn("members");
 
 export const controllersBehindChecks: readonly Check<KafkaSnapshot>[] = [
-  checkDisplacedServers,
   checkStoppedControllers,
   checkControllerLinks(laggingControllers),
   checkProcesses(listServers, laggingControllers),
@@ -44,7 +42,6 @@ export const controllersBehindChecks: readonly Check<KafkaSnapshot>[] = [
 ];
 
 export const partitionsLackReplicasChecks: readonly Check<KafkaSnapshot>[] = [
-  checkDisplacedServers,
   checkControllerLinks(selectFencedFollowers),
   checkAbsentReplicas,
   checkReplicaLinks,

@@ -32,6 +32,15 @@ export function checkPortConflict<S>(engine: ServerEngineId, select: ServerSelec
   return (inquiry) => checkEach(select(inquiry), (server) => checkServer(engine, inquiry, server));
 }
 
+/**
+ * Another program on its port keeps a server that has exited from counting as stopped, so its finding is only that it cannot be
+ * read. Any other unreadable server may hold the port itself.
+ */
+export async function checkDisplacedServer(inquiry: Inquiry<unknown>): Promise<CheckResult> {
+  const [engine, reason] = inquiry.finding.reason?.code.split("/") ?? [];
+  return reason === "port-without-process" ? checkPortConflict(engine as ServerEngineId)(inquiry) : {};
+}
+
 async function checkServer(
   engine: ServerEngineId,
   inquiry: Inquiry<unknown>,
