@@ -8,13 +8,15 @@ import "../../../tools/setup/all-engines";
 
 const has = (code) => code in catalogues.en;
 const format = (message) => formatMessage(catalogues.en, "en", message);
+const isDoubtAboutProcess = ({ diagnosis, reason }) =>
+  diagnosis?.explainsDoubt && !reason?.code.endsWith("/port-without-process");
 
 /** Polls and investigates, and returns what an operator is shown: each root finding with its cause and repair. */
 async function readDiagnoses(app) {
   const { clusterId } = await app.read();
   const investigated = await app.ask("findings:investigate", { clusterId, maxAgeMs: 0 });
   // A starting server's fault shows before it exits, and a test's next step relies on that exit.
-  const findings = investigated.map((one) => (one.diagnosis?.explainsDoubt ? { ...one, diagnosis: undefined } : one));
+  const findings = investigated.map((one) => (isDoubtAboutProcess(one) ? { ...one, diagnosis: undefined } : one));
   return listDistinctRootCauses(findings).map((finding) => {
     const diagnosis = getDiagnosis(finding, findings);
     const { causes = [], lastErrors = [], ruledOut = [], unread = [] } = diagnosis ?? {};

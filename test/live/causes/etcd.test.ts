@@ -57,6 +57,13 @@ printf 'ETCD_PEER_%s_FILE=/etc/etcd-tls/%s\\n' CERT peer.crt KEY peer.key TRUSTE
   });
   beforeAll(() => app.findAndKeep("e1", "etcd"));
 
+  it("the program that has taken a member's port is named, although the port answers", async () => {
+    const host = await findFollower();
+    cleanUps.push(() => lab.run(host, `systemctl stop squatter; ${restart}`));
+    await lab.run(host, `systemctl stop etcd; systemd-run -q --collect -u squatter nc -lk 2379; ${restart}`);
+    expect((await awaitCause(app, "etcd/cause.port-taken")).cause).toMatch(/port 2379, because nc \(PID \d+/);
+  });
+
   it.each([
     ["etcd/cause.certificate-expired", { days: -1 }],
     ["etcd/cause.certificate-name", { address: "127.0.0.1" }],
