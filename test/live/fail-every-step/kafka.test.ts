@@ -1,4 +1,4 @@
-import { describe, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { createKafkaProducer } from "../kafka-producer";
 import { createRetryingClient } from "./clients";
@@ -15,6 +15,10 @@ function writeToEveryPartition(lab, host: string) {
 async function restartPreferredLeader({ lab }) {
   const [, brokerId] = /Replicas: (\d)/.exec(await lab.run("m3", `${topics} --describe --topic payments`));
   await lab.run(`m${brokerId}`, "systemctl restart kafka");
+  // The plan lists the partitions that are in sync, so its approval would be refused if more caught up meanwhile.
+  await expect
+    .poll(() => lab.run("m3", `${topics} --describe --under-replicated-partitions`), { timeout: 120_000 })
+    .not.toContain("Partition:");
   return () => Promise.resolve();
 }
 
