@@ -107,11 +107,11 @@ describe.skipIf(checkLabRequirements("spark-yarn") !== null)("Jobs on YARN", { t
   });
 
   it("live: yarn / job-shared: with Spark saved too, a run is YARN's", async () => {
-    const ending = submit("report", "sleep 45", "--deploy-mode client");
-    await poll(() => readRuns("report")).toMatchObject([{ outcome: "running" }]);
+    const ending = submit("summary", "sleep 45", "--deploy-mode client");
+    await poll(() => readRuns("summary")).toMatchObject([{ outcome: "running" }]);
     const spark = await app.findAndKeep("sy1", "spark");
-    await app.ask("jobs:mark", { clusterId: spark.clusterId, job: { name: "report" }, isImportant: true });
-    const { listedBy, jobs } = await app.ask("jobs:read", { clusterId: spark.clusterId, search: "report" });
+    await app.ask("jobs:mark", { clusterId: spark.clusterId, job: { name: "summary" }, isImportant: true });
+    const { listedBy, jobs } = await app.ask("jobs:read", { clusterId: spark.clusterId, search: "summary" });
     expect({ listedBy, jobs }).toMatchObject({ listedBy: { clusterId }, jobs: [{ kind: "important" }] });
     expect(listJobFindings(await app.read())).toEqual([]);
     await ending;
