@@ -115,12 +115,12 @@ describe("the data directory", () => {
     const watch = startEvenkeel("watch");
     await expect.poll(() => readFileSync(at(`${data}/journal.log`), "utf8") === journal, patient).toBe(true);
     await expect.poll(() => existsSync(at(`${data}/control.json`)), patient).toBe(true);
-    // This command finds the lock held, and goes through the named pipe of `watch`. It is refused because
-    // the journal still has the earlier switchover.
-    expect(await startEvenkeel("switchover db keel-1 --dry-run").ended).toMatchObject({
-      output: expect.stringContaining("changed this cluster less than an hour ago"),
-      exitCode: 1,
-    });
+    // Only the holder of the lock writes the journal, so this command has to go through the named pipe of `watch`.
+    const holder = readFileSync(at(`${data}/journal.lock`), "utf8");
+    expect(await startEvenkeel("switchover db keel-1 --yes").ended).toMatchObject({ exitCode: 0 });
+    expect((await cluster.primary())?.name).toBe("keel-1");
+    expect(readFileSync(at(`${data}/journal.log`), "utf8").length).toBeGreaterThan(journal.length);
+    expect(readFileSync(at(`${data}/journal.lock`), "utf8")).toBe(holder);
     for (const { child, ended } of [watch, bystander]) {
       child.kill("SIGKILL");
       await ended;
