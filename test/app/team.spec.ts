@@ -71,11 +71,15 @@ test("a window attached to the service approves a failover, loses its link, and 
     await openPage(page, "Actions");
     await expect(page.getByText("vic is a viewer on this server").first()).toBeVisible();
     await saveScreenshot(page, "team-viewer");
-    const times = await run(
-      "for name in Watchdog ExecMainStart; do systemctl show -P ${name}TimestampMonotonic evenkeel-watch; done",
-    );
-    const [fedAtUs = 0, startedAtUs = 0] = times.split("\n").map(Number);
-    expect(fedAtUs).toBeGreaterThan(startedAtUs + 20e6);
+    const measureFedAfterStartUs = async (): Promise<number> => {
+      const times = await run(
+        "for name in Watchdog ExecMainStart; do systemctl show -P ${name}TimestampMonotonic evenkeel-watch; done",
+      );
+      const [fedAtUs = 0, startedAtUs = 0] = times.split("\n").map(Number);
+      return fedAtUs - startedAtUs;
+    };
+    // On a fast machine the test gets here before the watchdog is first due to be fed.
+    await expect.poll(measureFedAfterStartUs, patient).toBeGreaterThan(20e6);
   } finally {
     await launched?.app.close();
     await laptop.close();
