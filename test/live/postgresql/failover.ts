@@ -130,8 +130,10 @@ export function defineFailoverScenarios(): void {
       for (const one of others(old)) await timeout(one, "wal_receiver_timeout", "5s");
       await timeout(old, "wal_sender_timeout", "5s");
     });
-    await lab.faults.partition([old], others(old));
-    cleanUps.push(() => lab.faults.healPartitions());
+    // Only the open connections are cut, as by a firewall that has lost its state. The plan would notice a partition.
+    const ports = (await sql(old, "select client_port from pg_stat_replication")).trim().split("\n");
+    cleanUps.push(() => lab.faults.healPorts(old));
+    for (const port of ports) await lab.faults.cutPort(old, Number(port));
     await sql(old, "create table behind_the_cut as select generate_series(1, 500) as n");
     const run = await console.recover("postgresql/switchover", next);
     expect([run.state, run.steps.map(({ state }) => state).filter((state) => state !== "skipped")]).toEqual([
@@ -293,11 +295,13 @@ export function defineFailoverScenarios(): void {
     await stop();
     expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
     await stop();
-    await lab.run(standby, "mv /var/lib/postgresql/.pgpass /var/lib/postgresql/.pgpass-aside");
+    // The plan tries the login and the other needs of pg_rewind, so the program itself has to fail.
+    const program = "/usr/lib/postgresql/15/bin/pg_rewind";
+    await lab.run(standby, `mv ${program} ${program}-aside; cp /bin/false ${program}`);
     cleanUps.push(() => lab.attempt(standby, `systemctl start ${unit}`));
-    cleanUps.push(() => lab.attempt(standby, "mv /var/lib/postgresql/.pgpass-aside /var/lib/postgresql/.pgpass"));
+    cleanUps.push(() => lab.attempt(standby, `mv ${program}-aside ${program}`));
     const failed = await console.recover("postgresql/rewind-to-primary", standby);
-    await lab.run(standby, "mv /var/lib/postgresql/.pgpass-aside /var/lib/postgresql/.pgpass");
+    await lab.run(standby, `mv ${program}-aside ${program}`);
     expect([failed.state, failed.steps.map(({ state }) => state)]).toEqual(["failed", ["kept", "broken", "skipped"]]);
     expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
   });
