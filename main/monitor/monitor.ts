@@ -351,6 +351,14 @@ export function createMonitor(options: MonitorDeps): Monitor {
     recoveryPollTimes.delete(clusterId);
   }
 
+  /** A cluster whose settings change is added again, without a result. A caller that waits for a poll then needs another. */
+  async function pollCurrent(clusterId: string, poll: (entry: MonitoredCluster) => Promise<void>): Promise<void> {
+    const entry = watched.get(clusterId);
+    if (entry === undefined) return;
+    await poll(entry);
+    if (watched.get(clusterId) !== entry) await pollCurrent(clusterId, poll);
+  }
+
   return {
     add,
     remove: (clusterId) => {
@@ -359,13 +367,12 @@ export function createMonitor(options: MonitorDeps): Monitor {
     },
     refresh: async (clusterId) => {
       if (connectionCheck !== null) await connectionCheck;
-      await watched.get(clusterId)?.pace.now();
+      await pollCurrent(clusterId, ({ pace }) => pace.now());
     },
-    sample: async (clusterId, purpose = "rates") => {
-      const entry = watched.get(clusterId);
-      if (entry !== undefined)
-        await sampleCluster(deps, entry, purpose === "rates", () => lastObservations.get(clusterId));
-    },
+    sample: (clusterId, purpose = "rates") =>
+      pollCurrent(clusterId, (entry) =>
+        sampleCluster(deps, entry, purpose === "rates", () => lastObservations.get(clusterId)),
+      ),
     refreshSoon,
     expeditePoll,
     pollAt: (clusterId, atMs) => {

@@ -108,6 +108,20 @@ describe("a routine poll", () => {
   });
 });
 
+it.each(["refresh", "sample"])("has a result after a %s during which the cluster's settings changed", async (name) => {
+  const { monitor, read } = createTestMonitor({ watch: false });
+  const cluster = { ...fakeCluster, members: [{ member: "m", node: "n1", settings: {} }] };
+  monitor.add(cluster);
+  let isDone = false;
+  const polled = monitor[name](cluster.clusterId, "status").finally(() => (isDone = true));
+  await turn();
+  monitor.add({ ...cluster, name: "renamed" });
+  await vi.waitUntil(() => read().then(() => isDone), { timeout: 10_000 });
+  await polled;
+  expect(monitor.latest(cluster.clusterId)).not.toBeNull();
+  monitor.close();
+});
+
 describe("a new critical finding", () => {
   const levels = (announced: readonly Assessment[]): readonly string[] => announced.map(({ level }) => level);
 
