@@ -120,7 +120,7 @@ function followsFromStop(inquiry: Inquiry<unknown>): boolean {
 async function checkUnreadProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
   const [server] = selectSubject(inquiry);
   if (server === undefined) return {};
-  const displaced = await checkDisplacedServer(inquiry);
+  const displaced = await checkDisplacedServer(inquiry, server);
   if (hasCause(displaced)) return displaced;
   const text = findAnsweredSystemError(inquiry.finding);
   const answer = text === null ? [] : [{ member: server.member, node: server.node, at: null, text, explanation: null }];

@@ -8,7 +8,7 @@ import { loadScript } from "../../../ssh/script";
 import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { findContainer } from "../control/container";
 import { parseServiceControl } from "../control/service-control";
-import { checkEach, createCause, quoteLine, selectSubject, type ServerSelector } from "../investigate/causes";
+import { checkEach, createCause, hasCause, quoteLine, selectSubject, type ServerSelector } from "../investigate/causes";
 import { formatKernelPort } from "../investigate/check-link";
 import type { ServerEngineId } from "../messages";
 
@@ -36,9 +36,17 @@ export function checkPortConflict<S>(engine: ServerEngineId, select: ServerSelec
  * Another program on its port keeps a server that has exited from counting as stopped, so its finding is only that it cannot be
  * read. Any other unreadable server may hold the port itself.
  */
-export async function checkDisplacedServer(inquiry: Inquiry<unknown>): Promise<CheckResult> {
-  const [engine, reason] = inquiry.finding.reason?.code.split("/") ?? [];
-  return reason === "port-without-process" ? checkPortConflict(engine as ServerEngineId)(inquiry) : {};
+export async function checkDisplacedServer(
+  inquiry: Inquiry<unknown>,
+  server: InvestigatedServer,
+): Promise<CheckResult> {
+  const [prefix, reason] = inquiry.finding.reason?.code.split("/") ?? [];
+  if (reason !== "port-without-process") return {};
+  const engine = prefix as ServerEngineId;
+  const found = await checkServer(engine, inquiry, server);
+  if (hasCause(found)) return found;
+  const facts = { member: server.member, node: server.node };
+  return { ...found, causes: [createCause(`${engine}/cause.port-probably-taken`, facts, { certainty: "likely" })] };
 }
 
 async function checkServer(
