@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer as createListener } from "node:net";
 import { expect, it } from "vitest";
+import { isProved } from "../../../contract/logic/diagnoses";
 import { cassandra } from "../../../main/engine/cassandra";
 import { etcd } from "../../../main/engine/etcd";
 import { flink } from "../../../main/engine/flink";
@@ -12,6 +13,7 @@ import { patroni } from "../../../main/engine/patroni";
 import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine as redis } from "../../../main/engine/redis-cluster";
 import { checkPortConflict } from "../../../main/engine/shared/network/port-conflict";
+import { classifyUnresponsiveMember, doesErrorProvePortOpen } from "../../../main/engine/shared/process/member-process";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { createExamination } from "../../../main/investigate/examine/examine";
 import { editCase } from "../../support/field-cases";
@@ -126,15 +128,27 @@ it.each([
 });
 
 it.each([
-  ["redis-cluster/port-without-process", ["redis-cluster/cause.port-taken"]],
-  ["wire/login-refused", []],
-])("examines the port of a server that cannot be read because of %s", async (code, expected) => {
-  const server = createServer("a");
-  const subject = { kind: "member", member: "a" };
-  const doubt = { code: "redis-cluster/NodeNotRead", level: "unknown", subject, reason: { code, facts: {} } };
-  const respond = ({ command }) => (command?.argv.at(-1) === "18EB" ? nginx : undefined);
-  const inquiry = createInquiry(redis, doubt, { servers: [server], logs: { a: redisLog(6379) }, respond });
-  const compare = () => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
-  const { causes = [] } = await createExamination({ links: [], compare })(inquiry, {});
-  expect(causes.map(({ message }) => message.code)).toEqual(expected);
+  ["redis-cluster/port-without-process", "a failed bind", [["redis-cluster/cause.port-taken", true]]],
+  ["redis-cluster/port-without-process", "nothing", [["redis-cluster/cause.port-probably-taken", false]]],
+  ["wire/login-refused", "a failed bind", []],
+])(
+  "examines the port of a server that cannot be read because of %s, and has logged %s",
+  async (code, logged, expected) => {
+    const server = createServer("a");
+    const subject = { kind: "member", member: "a" };
+    const doubt = { code: "redis-cluster/NodeNotRead", level: "unknown", subject, reason: { code, facts: {} } };
+    const respond = ({ command }) => (command?.argv.at(-1) === "18EB" ? nginx : undefined);
+    const logs = { a: logged === "nothing" ? "" : redisLog(6379) };
+    const inquiry = createInquiry(redis, doubt, { servers: [server], logs, respond });
+    const compare = () => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
+    const { causes = [] } = await createExamination({ links: [], compare })(inquiry, {});
+    expect(causes.map((one) => [one.message.code, isProved(one)])).toEqual(expected);
+  },
+);
+
+it("counts a port that responds without a process as open, so that no recovery takes the server for dead", () => {
+  const signals = { liveness: { kind: "value", value: { kind: "not-running" } }, receivers: [] };
+  const state = classifyUnresponsiveMember("mysql", "a", { code: "wire/garbled", facts: {} }, signals);
+  expect(state).toMatchObject({ kind: "refusing", reason: { code: "mysql/port-without-process" } });
+  expect(doesErrorProvePortOpen(state.reason)).toBe(true);
 });

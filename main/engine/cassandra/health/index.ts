@@ -18,7 +18,6 @@ import {
   countReplicasForLevel,
   getNetworkPartitionSides,
 } from "../availability";
-import { explainUnknownState } from "../../shared/health/failed-readings";
 import { overloadHealthRules } from "./load";
 import { stalledWritesRule } from "./stalled-writes";
 import {
@@ -196,10 +195,7 @@ export const cassandraHealthRules: readonly Rule[] = [
         subject: toMemberSubject(node),
         facts: { member: node.member },
         evidence: [node.local.evidence.id],
-        unconfirmedReason:
-          "reason" in node.memberState
-            ? explainUnknownState("cassandra", node, node.memberState.reason)
-            : createMessage("probe/not-told"),
+        unconfirmedReason: "reason" in node.memberState ? node.memberState.reason : createMessage("probe/not-told"),
       })),
   },
   createProbeFailureRule("cassandra/NodePartlyRead", ({ nodes }) =>

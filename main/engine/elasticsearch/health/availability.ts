@@ -2,7 +2,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { ConfirmedOrSuspectedProblem } from "../../api/rules";
-import { explainUnknownState, hasReadingFailed } from "../../shared/health/failed-readings";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
 import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
@@ -73,11 +73,7 @@ const nodeNotRead: SearchRule = {
     listMembersInUnknownState(nodes).flatMap((node) => {
       const { member, view, liveness, memberState } = node;
       if (!("reason" in memberState)) return [];
-      const reason = explainUnknownState(
-        "elasticsearch",
-        node,
-        explainJustStarted(member, liveness, memberState.reason),
-      );
+      const reason = explainJustStarted(member, liveness, memberState.reason);
       const subject = { kind: "member", member } as const;
       return [{ subject, facts: { member }, evidence: [view.evidence.id], unconfirmedReason: reason }];
     }),

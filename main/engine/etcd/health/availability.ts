@@ -1,6 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
-import { explainUnknownState } from "../../shared/health/failed-readings";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
 import type { EtcdMemberListEntry } from "../probes";
 import {
@@ -101,14 +100,12 @@ export const availabilityRules: readonly Rule[] = [
   {
     code: "etcd/MemberNotRead",
     find: (snapshot) =>
-      listMembersInUnknownState(snapshot.members).map(({ member, memberState, status, liveness }) => ({
+      listMembersInUnknownState(snapshot.members).map(({ member, memberState, status }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [status.evidence.id],
         unconfirmedReason:
-          "reason" in memberState
-            ? explainUnknownState("etcd", { member, liveness }, memberState.reason)
-            : createMessage("etcd/not-all-seen", { members: member }),
+          "reason" in memberState ? memberState.reason : createMessage("etcd/not-all-seen", { members: member }),
       })),
   },
   // Reports members for which some queries failed, because a problem such as an exhausted quota could otherwise go

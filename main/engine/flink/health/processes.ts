@@ -1,6 +1,6 @@
 import type { FindingRule, SuspectedProblem } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
-import { explainUnknownState, hasReadingFailed } from "../../shared/health/failed-readings";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import {
   createDisagreementRule,
@@ -143,7 +143,7 @@ const memberNotRead: FindingRule<FlinkSnapshot> = {
           subject: { kind: "member", member },
           facts: { member },
           evidence: [evidence.id],
-          unconfirmedReason: explainUnknownState("flink", one, memberState.reason),
+          unconfirmedReason: memberState.reason,
         },
       ];
     }),

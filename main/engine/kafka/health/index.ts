@@ -9,7 +9,6 @@ import {
 } from "../../shared/health/member-rule";
 import { formatPartitionName } from "../readings/parsers";
 import { listFailedLogDirectories } from "../directories";
-import { explainUnknownState } from "../../shared/health/failed-readings";
 import { brokerAddressRules } from "./addresses";
 import { consumerGroupRules } from "./groups";
 import { availabilityHealthRules, offsetsTopic } from "./service";
@@ -185,14 +184,11 @@ export const kafkaHealthRules: readonly Rule[] = [
   {
     code: "kafka/ServerNotRead",
     find: ({ servers }) =>
-      listMembersInUnknownState(servers).map(({ member, memberState, served, liveness }) => ({
+      listMembersInUnknownState(servers).map(({ member, memberState, served }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [served.evidence.id],
-        unconfirmedReason:
-          "reason" in memberState
-            ? explainUnknownState("kafka", { member, liveness }, memberState.reason)
-            : createMessage("kafka/partitions-untold"),
+        unconfirmedReason: "reason" in memberState ? memberState.reason : createMessage("kafka/partitions-untold"),
       })),
   },
   createProbeFailureRule("kafka/ServerPartlyRead", ({ servers }) =>

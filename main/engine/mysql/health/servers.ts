@@ -2,7 +2,6 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
-import { explainUnknownState } from "../../shared/health/failed-readings";
 import { explainJustStarted } from "../../shared/process/process-liveness";
 import { listLinks, listLinksOfServer, isReplicating } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
@@ -191,8 +190,8 @@ export const serverRules: readonly Rule[] = [
       servers.flatMap((server): readonly SuspectedProblem[] => {
         const { member, memberState, state } = server;
         if (!isMemberStateUnknown(memberState) || !("reason" in memberState)) return [];
-        const reason = explainUnknownState("mysql", server, memberState.reason);
-        const unconfirmedReason = explainFailure(server, explainJustStarted(member, server.liveness, reason));
+        const reason = explainJustStarted(member, server.liveness, memberState.reason);
+        const unconfirmedReason = explainFailure(server, reason);
         return [
           { subject: { kind: "member", member }, facts: { member }, evidence: [state.evidence.id], unconfirmedReason },
         ];

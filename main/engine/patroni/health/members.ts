@@ -4,7 +4,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { SuspectedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
-import { hasReadingFailed, explainUnknownState } from "../../shared/health/failed-readings";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
@@ -73,11 +73,7 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
                 subject: { kind: "member", member },
                 facts: { member },
                 evidence: [status.evidence.id],
-                unconfirmedReason: explainUnknownState(
-                  "patroni",
-                  { member, liveness },
-                  explainJustStarted(member, liveness, memberState.reason),
-                ),
+                unconfirmedReason: explainJustStarted(member, liveness, memberState.reason),
               },
             ]
           : [],

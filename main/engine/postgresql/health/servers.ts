@@ -2,7 +2,7 @@ import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
 import type { SuspectedProblem, FindingRule } from "../../api/rules";
 import type { Reading } from "../../../probe/probe";
-import { explainUnknownState, hasReadingFailed } from "../../shared/health/failed-readings";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
 import { isExhausted } from "../../shared/postgresql-server/health";
@@ -145,7 +145,7 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
               subject: toAffectedMember(server),
               facts: { member: server.member },
               evidence: [server.state.evidence.id],
-              unconfirmedReason: explainUnknownState("postgresql", server, server.memberState.reason),
+              unconfirmedReason: server.memberState.reason,
             },
           ]
         : [],

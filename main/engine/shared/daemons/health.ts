@@ -4,7 +4,6 @@ import type { FindingRule } from "../../api/rules";
 import { listMembersInUnknownState, type MemberWithProcess } from "../process/member-process";
 import { createMemberHealthRuleFactory, createProbeFailureRule } from "../health/member-rule";
 import { markAsUnmonitoredMemberRule } from "../health/unmonitored";
-import { explainUnknownState } from "../health/failed-readings";
 import type { DaemonEngine } from "./messages";
 import type { BaseDaemonStatus } from "./daemon-state";
 
@@ -39,14 +38,12 @@ export function createDaemonHealthRules<S, D extends AnyDaemon>(
   const notRead: FindingRule<S> = {
     code: `${engine}/DaemonNotRead`,
     find: (snapshot) =>
-      listMembersInUnknownState(listDaemons(snapshot)).map(({ member, answer, memberState, liveness }) => ({
+      listMembersInUnknownState(listDaemons(snapshot)).map(({ member, answer, memberState }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [answer.evidence.id],
         unconfirmedReason:
-          "reason" in memberState
-            ? explainUnknownState(engine, { member, liveness }, memberState.reason)
-            : createMessage(`${engine}/does-not-run`, { member }),
+          "reason" in memberState ? memberState.reason : createMessage(`${engine}/does-not-run`, { member }),
       })),
   };
   return { ...rule, each, notRead };

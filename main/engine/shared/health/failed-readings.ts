@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
-import { isMemberStateUnknown, type MemberWithProcess } from "../process/member-process";
+import { isMemberStateUnknown } from "../process/member-process";
 import type { ServerEngineId } from "../messages";
 
 /** The values that a blocker can name. Each has a shared message `unread.<name>`. */
@@ -68,15 +68,4 @@ export function checkProcessRead(engine: ServerEngineId, one: ReadProcess): Mess
   const { liveness, activity } = one.readings;
   const deciding = one.memberState.kind === "silent" ? activity : liveness;
   return mayBeDownUnnoticed(one, deciding) ? createUnreadBlocker(engine, one.member, "process") : null;
-}
-
-/** Returns why a member's state is unknown. A port that another program has taken would otherwise pass for the server's. */
-export function explainUnknownState(
-  engine: ServerEngineId,
-  { member, liveness }: Pick<MemberWithProcess, "member" | "liveness">,
-  reason: Message,
-): Message {
-  const hasNoProcess = liveness.kind === "value" && liveness.value.kind === "not-running";
-  const isForeignAnswer = ["wire/silent", "wire/garbled", "probe/unreadable"].includes(reason.code);
-  return hasNoProcess && isForeignAnswer ? createMessage(`${engine}/port-without-process`, { member }) : reason;
 }

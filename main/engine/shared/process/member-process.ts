@@ -49,10 +49,7 @@ export function classifyUnresponsiveMember(
 ): UnresponsiveMemberState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
-  // The host found no process for this member. If its port still responds, the server is running anyway, and the saved
-  // settings used to find its process are outdated, for example after an upgrade.
-  if (liveness.value.kind === "not-running")
-    return doesErrorProvePortOpen(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
+  if (liveness.value.kind === "not-running") return classifyWithoutProcess(engine, member, reason);
   if (!isTimeoutMessage(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
   const { pid } = liveness.value;
   const toUnresponsive = (contradicts: Message): UnresponsiveMemberState => ({
@@ -78,8 +75,20 @@ export function classifyUnresponsiveMember(
   }
 }
 
+/**
+ * A member without a process is stopped only if its port is closed. What responds there may be another program, but also the
+ * server itself, if the saved settings used to find its process are outdated, for example after an upgrade.
+ */
+function classifyWithoutProcess(engine: ServerEngineId, member: string, reason: Message): UnresponsiveMemberState {
+  if (!doesErrorProvePortOpen(reason)) return { kind: "stopped" };
+  const isForeignAnswer = ["wire/silent", "wire/garbled", "probe/unreadable"].includes(reason.code);
+  if (!isForeignAnswer) return { kind: "refusing", reason };
+  return { kind: "refusing", reason: createMessage(`${engine}/port-without-process`, { member }) };
+}
+
 /** Returns true if an error came from a service that accepted the connection, which proves that the port is open. */
 export function doesErrorProvePortOpen({ code }: Message): boolean {
+  if (code.endsWith("/port-without-process")) return true;
   return /^(?:wire|probe)\//.test(code) && code !== "wire/connection-lost" && code !== "wire/interrupted";
 }
 

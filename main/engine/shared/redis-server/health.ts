@@ -14,7 +14,6 @@ import {
   type RedisServer,
   type RdbSaveSettings,
 } from "./server";
-import { explainUnknownState } from "../health/failed-readings";
 import { findRemoteAccessObstacle } from "./takeover/access";
 import { detectSlowCommands } from "./activity/slow-commands";
 
@@ -99,7 +98,7 @@ export function createRedisServerRules<S>(
     createRefusalRule("ConnectionsUsedUp", detectMaxClientsReached),
     {
       code: buildFindingCode(engine, "NodeNotRead"),
-      find: detectPerServer<SuspectedProblem>((server) => detectUnreadable(engine, server)),
+      find: detectPerServer<SuspectedProblem>(detectUnreadable),
     },
     createRule("NodeLoading", detectLoading),
     createRule("ReplicaCopying", detectFullSyncInProgress),
@@ -156,11 +155,11 @@ function detectMaxClientsReached({ member, memberState }: RedisServer): ServerDe
   return { facts: { member } };
 }
 
-function detectUnreadable(engine: RedisEngine, server: RedisServer): ServerDetection<SuspectedProblem> | null {
+function detectUnreadable(server: RedisServer): ServerDetection<SuspectedProblem> | null {
   const { member, memberState } = server;
   const isReportedElsewhere = detectBusyScript(server) !== null || detectMaxClientsReached(server) !== null;
   if (!isServerStateUnknown(server) || !("reason" in memberState) || isReportedElsewhere) return null;
-  return { facts: { member }, unconfirmedReason: explainUnknownState(engine, server, memberState.reason) };
+  return { facts: { member }, unconfirmedReason: memberState.reason };
 }
 
 function detectLoading(server: RedisServer): ServerDetection | null {

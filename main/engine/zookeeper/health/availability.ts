@@ -15,7 +15,6 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { explainUnknownState } from "../../shared/health/failed-readings";
 import { type Rule, clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
 
 const listStateEvidence = ({ servers }: EnsembleSnapshot): readonly string[] =>
@@ -106,9 +105,7 @@ export const availabilityRules: readonly Rule[] = [
         facts: { member: server.member },
         evidence: [server.srvr.evidence.id],
         unconfirmedReason:
-          "reason" in server.memberState
-            ? explainUnknownState("zookeeper", server, server.memberState.reason)
-            : createMessage("zookeeper/not-serving"),
+          "reason" in server.memberState ? server.memberState.reason : createMessage("zookeeper/not-serving"),
       })),
   },
   createProbeFailureRule("zookeeper/ServerPartlyRead", (snapshot) =>
