@@ -48,7 +48,10 @@ async function open(recipe: string, engine: string, { password, user, hasSwitcho
   const ready = async () => {
     const [{ answers, risks }] = (await app.ask("readiness:check", { clusterIds: [clusterId], maxAgeMs: 0 })).clusters;
     const questions = ["host-loss", "recovery", "reboot"];
-    const reasons = risks.filter((one) => questions.includes(one.question)).flatMap((one) => one.reasons);
+    // MariaDB's default settings hide failed requests, which is listed with the first question.
+    const reasons = risks
+      .filter(({ question, problem }) => questions.includes(question) && problem.code !== "readiness/risk.blind-spot")
+      .flatMap((one) => one.reasons);
     return {
       answers: questions.map((name) => answers.find(({ question }) => question === name).answer).join(" "),
       said: say(reasons),
