@@ -146,7 +146,7 @@ const openSharedModules = {
     "path-state",
     "refine",
   ],
-  network: ["host-addresses", "loopback", "peer-links", "port-conflict", "tls", "visit-sockets"],
+  network: ["host-addresses", "loopback", "peer-links", "port-conflict", "tls"],
   prediction: ["listeners", "write-quorum"],
   process: [
     "blocked-threads",
@@ -260,6 +260,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/ssh/access",
     "main/ssh/quote",
     "main/ssh/script",
+    "main/ssh/visit-table",
     "main/engine/api/",
     "main/engine/shared/",
   ],

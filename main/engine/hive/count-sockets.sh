@@ -10,6 +10,6 @@ ek_count() {
   esac
 }
 # shellcheck disable=SC2154
-ek_sockets "$p/net/tcp" ek_count
-ek_sockets "$p/net/tcp6" ek_count
+ek_table "$p/net/tcp" ek_count
+ek_table "$p/net/tcp6" ek_count
 [ ! -r "$p/net/tcp" ] || echo "sockets $listening $connected"

@@ -1,9 +1,9 @@
 import { createSeriesProbe } from "../../probe/parse/series";
 import type { Probe, Probes, Reading, Readings } from "../../probe/probe";
 import { loadScript } from "../../ssh/script";
+import { visitTableScript } from "../../ssh/visit-table";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/control/service-manager";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import { visitSocketsScript } from "../shared/network/visit-sockets";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import {
   buildForEachProcessScript,
@@ -44,7 +44,7 @@ export function getValue<T>(reading: Reading<T> | undefined): T | null {
   return reading?.kind === "value" ? reading.value : null;
 }
 
-const socketsScript = `${visitSocketsScript}\n${loadScript(new URL("./count-sockets.sh", import.meta.url))}`;
+const socketsScript = `${visitTableScript}\n${loadScript(new URL("./count-sockets.sh", import.meta.url))}`;
 /** The server logs every request, and a session creates directories in HDFS. A recovery's polls ask each time. */
 const sparingly = { everyMs: 30_000, isChangedByRecoveries: true } as const;
 

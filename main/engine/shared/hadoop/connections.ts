@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../../probe/probe";
+import { visitTableScript } from "../../../ssh/visit-table";
 import { parseAddresses } from "../network/host-addresses";
-import { visitSocketsScript } from "../network/visit-sockets";
 import type { HadoopEngine } from "./messages";
 
 /**
@@ -16,9 +16,9 @@ const maxTableLines = 8_000;
  */
 export function createTcpConnectionsProbe(engine: HadoopEngine, port: number): Probe<readonly string[]> {
   const hexPort = port.toString(16).toUpperCase().padStart(4, "0");
-  const script = `${visitSocketsScript}
+  const script = `${visitTableScript}
 ek_peer() { case $3:$4 in *:${hexPort}:01) echo "to \${3%:*}" ;; esac; count=$((count + 1)); [ "$count" -lt ${maxTableLines} ]; }
-count=0; for table in /proc/net/tcp /proc/net/tcp6; do ek_sockets "$table" ek_peer ${maxTableLines}; done; echo "read $count"`;
+count=0; for table in /proc/net/tcp /proc/net/tcp6; do ek_table "$table" ek_peer ${maxTableLines}; done; echo "read $count"`;
   return { ask: { kind: "read", script }, parse: (text) => parseConnections(engine, text), everyMs: 5_000 };
 }
 

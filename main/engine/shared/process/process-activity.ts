@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../../probe/probe";
-import { visitSocketsScript } from "../network/visit-sockets";
+import { visitTableScript } from "../../../ssh/visit-table";
 import { buildLivenessScript, type ProcessMatcher } from "./process-liveness";
 
 /** The CPU usage and connections of an unresponsive member's processes, as counted by its host. */
@@ -20,7 +20,7 @@ export interface ProcessActivityStats {
  * connections, using only builtins. CPU time is the first field of `schedstat`, in nanoseconds; it is 0 if the kernel
  * does not collect it. The exit status of reading `children` is ignored, because that file has no trailing newline.
  */
-const activityFunction = `${visitSocketsScript}
+const activityFunction = `${visitTableScript}
 activity() { pid=$1 port=$2 runs=0 next=$1
  while [ "$next" ]; do found=
   for q in $next; do for t in "/proc/$q/task/"*; do
@@ -31,7 +31,7 @@ activity() { pid=$1 port=$2 runs=0 next=$1
  done
  [ "$runs" = 0 ] && { echo hidden; return; }
  ek_client() { case $2:$4 in *:$port:01) clients=$((clients+1)) ;; esac; }
- clients=0; for table in "/proc/$pid/net/tcp" "/proc/$pid/net/tcp6"; do ek_sockets "$table" ek_client; done
+ clients=0; for table in "/proc/$pid/net/tcp" "/proc/$pid/net/tcp6"; do ek_table "$table" ek_client; done
  echo "activity $pid $runs $clients"; }`;
 
 /**
