@@ -9,6 +9,7 @@ import { bindArguments, loadScript } from "./script";
 import type { SshSessionManager } from "./shell/sessions";
 import { SshError } from "./ssh-error";
 import type { SshConnection } from "./transport";
+import { visitTableScript } from "./visit-table";
 
 /** Opens streams as the login account on one connection: by forwarding, or through the relay if the user chose it. */
 export interface Dialler {
@@ -27,7 +28,7 @@ interface DiallerDeps {
   readonly sessions: SshSessionManager;
 }
 
-const socketStateScript = loadScript(new URL("./socket-state.sh", import.meta.url));
+const socketStateScript = `${visitTableScript}\n${loadScript(new URL("./socket-state.sh", import.meta.url))}`;
 /** A host that cannot run the relay is not asked again by every poll. */
 const relayRetryMs = 60_000;
 

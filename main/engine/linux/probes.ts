@@ -1,6 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseNonNegativeInt, parseDecimal, splitLinesIntoWords } from "../../probe/parse/key-values";
 import { ValueUnavailableError, ParseError, type Probe, type Readings, type ValueReading } from "../../probe/probe";
+import { visitTableScript } from "../../ssh/visit-table";
 import { parseProcessTable, processCountersScript, type ProcessTable } from "./process-counters";
 
 /**
@@ -102,7 +103,9 @@ function countCpusInRanges(list: string): number {
 const oomKillsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
 read -r line </proc/sys/kernel/random/boot_id; echo "boot $line"
-while read -r line; do case $line in oom_kill\\ *) echo "vmstat $line"; break;; esac; done </proc/vmstat
+${visitTableScript}
+ek_counter() { [ "$1" = oom_kill ] || return 0; echo "vmstat $*"; return 1; }
+ek_table /proc/vmstat ek_counter
 `.trim();
 const oomKillsIntervalMs = 30_000;
 

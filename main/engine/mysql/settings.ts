@@ -1,6 +1,7 @@
 import type { MysqlCall, MysqlLogin } from "../../probe/probe";
 import type { DialTarget } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
+import { visitTableScript } from "../../ssh/visit-table";
 import type { MemberConfig, SettingFields } from "../api/member";
 import { findContainer } from "../shared/control/container";
 import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process/process-liveness";
@@ -69,7 +70,9 @@ function chooseConnectionTarget(settings: MysqlSettings): DialTarget {
   if (peerAccount === "") return { kind: "socket", path };
   // A killed server leaves its socket behind, and each poll would start a relay for nothing. The kernel's table lists
   // only the sockets that are in use, and `hidepid` does not hide it.
-  const isListening = `while read -r _ _ _ _ _ _ _ path; do [ "$path" != ${quoteShellArgs([path])} ] || { echo /; break; }; done </proc/self/net/unix`;
+  const isListening = `${visitTableScript}
+ek_socket() { [ $# -gt 7 ] && shift 7 && [ "$*" = ${quoteShellArgs([path])} ] || return 0; ek_root=/; return 1; }
+ek_root=; for _ in 1 2; do [ "$ek_root" ] || ek_table /proc/self/net/unix ek_socket; done; echo "$ek_root"`;
   return { kind: "socket", path, relay: { runAs: peerAccount, locate: isListening } };
 }
 

@@ -6,7 +6,8 @@ import { isAccountSwitchRefused } from "../shared/control/host-access";
 /**
  * A shell script that lists the running PostgreSQL servers on a host. A process is a postmaster if its PID matches the
  * postmaster.pid file in its working directory. For a container, the script compares the PID in the inner namespace,
- * which is the last value on the NSpid line.
+ * which is the last value on the NSpid line. The table of sockets is read twice, because the kernel can skip a line if
+ * another socket is closed meanwhile.
  */
 const findServersScript = `
 for p in /proc/[0-9]*; do
@@ -24,9 +25,9 @@ for p in /proc/[0-9]*; do
  while read -r line; do echo "pidfile $line"; done <"$p/cwd/postmaster.pid"
 done 2>/dev/null
 [ -r /proc/1/comm ] || [ ! -e /proc/self/stat ] || echo hidden
-while read -r _ _ _ flags _ _ _ path; do
+cat /proc/self/net/unix /proc/self/net/unix | while read -r _ _ _ flags _ _ _ path; do
  case $flags:$path in 00010000:/*/.s.PGSQL.*) echo "socket $(stat -c %U "$path" 2>/dev/null || echo postgres) $path" ;; esac
-done </proc/self/net/unix`.trim();
+done | sort -u`.trim();
 
 export interface DiscoveredPostgresServer {
   readonly pid: number;

@@ -10,9 +10,9 @@ confine() {
     /bin/bash -c 'eval "$program"' evenkeel-copy enter "$2" </dev/null 6<"$login"
 }
 
-# A private network does not block a socket that has a path.
+# A private network does not block a socket that has a path. One read can skip a line if another socket is closed meanwhile.
 list_sockets() {
-  sed -n 's,^[^/@]* /,/,p' /proc/net/unix | sort -u
+  sed -n 's,^[^/@]* /,/,p' /proc/net/unix /proc/net/unix | sort -u
 }
 has_own_namespace() {
   [[ $host_namespaces != *"$(readlink "/proc/self/ns/$1")"* ]]

@@ -1,4 +1,5 @@
 import type { HostSshClient } from "../../../ssh/access";
+import { visitTableScript } from "../../../ssh/visit-table";
 import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { toHostReachableAddress } from "../../shared/control/container";
 import { isAccountSwitchRefused } from "../../shared/control/host-access";
@@ -169,9 +170,11 @@ export async function inspectProcess(
 
 /** Lists the sockets in the process's network namespace that look like a server's. `mysqlx.sock` has another protocol. */
 async function listListeningSockets(access: HostSshClient, { pid }: HostProcess): Promise<readonly string[]> {
-  const script = `table=/proc/${pid}/net/unix; [ -r $table ] || table=/proc/self/net/unix
-while read -r _ _ _ flags _ _ _ path; do case $flags:$path in 00010000:/*) echo "$path" ;; esac; done <$table`;
-  const paths = (await access.read(script, limits)).stdout.split("\n");
+  const script = `${visitTableScript}
+table=/proc/${pid}/net/unix; [ -r $table ] || table=/proc/self/net/unix
+ek_listener() { case $4:$8 in 00010000:/*) shift 7; echo "$*" ;; esac; }
+for _ in 1 2; do ek_table $table ek_listener; done`;
+  const paths = [...new Set((await access.read(script, limits)).stdout.split("\n"))];
   return paths.filter((path) => /(?:mysql(?!x)|mariadb)[^/]*\.sock$/.test(path)).toSorted();
 }
 
