@@ -18,7 +18,10 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("failed steps in po
       const { clusterId } = await site.app.read();
       expect(await site.app.ask("rehearsal:plan", { clusterId, target: "p2" })).toMatchObject({
         state: "refused",
-        objections: [{ code: "rehearsal/would-harm" }, { code: "postgresql/successor.refuses-standbys" }],
+        objections: ["p1", "p3"].map((member) => ({
+          code: "connections/fails.promotion",
+          facts: { member, peer: "p2" },
+        })),
       });
     } finally {
       await site.lab.run("p2", `cat ${file}.kept >${file}; ${reload}`);
