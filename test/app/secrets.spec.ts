@@ -29,6 +29,8 @@ test.beforeAll(async () => {
     address: "127.0.0.1",
     port,
     authorizedKeys: [readFileSync(`${key}.pub`, "utf8").trim()],
+    // Only the login matters. With a shell, discovery would find the servers of other tests, and ask for their passwords.
+    config: ["MaxSessions 0"],
   });
   writeFileSync(join(directory, "known_hosts"), sshd.hostKeys.map((line) => `[127.0.0.1]:${port} ${line}\n`).join(""));
   sshConfig = join(directory, "ssh_config");
