@@ -184,7 +184,9 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   }
 
   async function completeStep(poll: ServerPoll): Promise<Change[]> {
-    const step = trimSpan(mergeSpans(pending));
+    const merged = trimSpan(mergeSpans(pending));
+    // A server publishes its counts seconds late. Only a minute of polls can show that the samples have more requests.
+    const step = deps.isWatching ? merged : { ...merged, sightedRequests: undefined };
     pending = [];
     const { parseLoggedError } = poll.server;
     const { calm, verdict } = history;

@@ -514,6 +514,18 @@ describe("usual work that stops succeeding", () => {
     expect(levelsOf(await server.run(80, { rate: 0, justFinishedCount: 4 }))).toEqual(["RequestsFailing critical"]);
   });
 
+  it("is not inferred from the samples by a command, whose few counts may only be late", async () => {
+    const uncounted = { rate: 0, justFinishedCount: 4 };
+    const server = await afterCalm({ justFinishedCount: 4 });
+    server.restart(false);
+    expect(await server.run(10, uncounted)).toEqual([]);
+
+    server.restart();
+    await server.run(80, uncounted);
+    server.restart(false);
+    expect((await server.run(10, uncounted)).map(({ code }) => code)).toEqual(["assess/RequestsFailing"]);
+  });
+
   it("shows in the log where only the writer's counts are missing", async () => {
     const server = await afterCalm({ ...atWork, writtenRows: 25 });
     const refused = { ...atWork, rate: 75, logRate: 25, logs: 'ERROR:  relation "t" does not exist' };
