@@ -21,8 +21,13 @@ find_timeline() {
   echo "$last_timeline"
 }
 # pg_waldump does not follow timelines, so every segment is saved under the first.
+# It takes the segment size from any file in the directory, and fails on one that the server has only filled with zeros.
 load_segment() {
-  get_wal "$(name_segment "$(find_timeline "$1")" "$1")" "$work/wal/$(name_segment 1 "$1")"
+  local file
+  file=$work/wal/$(name_segment 1 "$1")
+  get_wal "$(name_segment "$(find_timeline "$1")" "$1")" "$file" && [[ $(od -An -tu2 -N 2 "$file") == *[1-9]* ]] && return
+  rm -f "$file"
+  return 1
 }
 # Reads $2 bytes into the next segment, for the record that spans both. The end of the log is always an error.
 dump_segment() {

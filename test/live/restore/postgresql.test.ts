@@ -123,6 +123,9 @@ mkdir dumps; pg_dump -Fc -f dumps/shop-1.dump`);
 
   it("reaches a time before DROP DATABASE that is not archived yet", async () => {
     const expected = await run(`psql -qc 'insert into kept values (0)' ${checksum("kept")}`);
+    // A server that has no segment to recycle prepares the next one with zeros.
+    const next = await run("psql -Atc 'select pg_walfile_name(pg_current_wal_lsn() + 16 * 1024 * 1024)'");
+    await run(`head -c 16M /dev/zero >/var/lib/postgresql/15/main/pg_wal/${next}`, "p2");
     const atMs = Date.now();
     await run("dropdb -f shop");
     await expectTable({ source: "pgbackrest" }, { kind: "time", atMs, table: "kept" }, expected);
