@@ -16,7 +16,7 @@ import type { ClusterView } from "./read";
 import type { StoredPatch } from "./store";
 
 /** A stop ends with the process, and the elections that it causes can go on. */
-const maxElectionSampleCount = 30;
+const electionWaitMs = 30_000;
 
 function createSampler(deps: PatchDeps, cluster: Cluster, group: readonly string[]): ServiceSampler {
   return createServiceSampler(
@@ -53,7 +53,7 @@ export async function measureMovingLeads(
     cluster.clusterId,
     createSampler(deps, cluster, []),
     approve,
-    maxElectionSampleCount,
+    electionWaitMs,
   );
   const { run, samples, measured } = await ended;
   const length =

@@ -33,9 +33,8 @@ export function shouldGoBack(out: EndedHalf, from: string): boolean {
   const { run, service } = out;
   if (run.acts.some(({ kind }) => kind === "stop-asked")) return false;
   if (hasPassed(out)) return true;
-  return (
-    service.leader !== null && service.leader !== from && service.fault !== null && !run.steps.some(isStepInFlight)
-  );
+  const hasNewLeader = service.leader !== null && service.leader !== from;
+  return hasNewLeader && service.clients === "refused" && !run.steps.some(isStepInFlight);
 }
 
 /** Returns why the approval does not cover the way back as it has now been planned. */

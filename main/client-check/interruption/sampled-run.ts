@@ -25,19 +25,21 @@ interface SampledRun {
 
 const maxBaselineAttempts = 4;
 const retryPauseMs = 1_000;
+/** A run that fails can end before clients are directed to the new leader. Sentinels, for example, tell each other every 2 s. */
+const defaultServiceWaitMs = 5_000;
 
-/** After the run, up to `maxLateSampleCount` more samples wait for the service to return. */
+/** After the run, samples continue until clients are served again, for at most `serviceWaitMs`. */
 export async function startSampledRun(
   deps: SamplingDeps,
   clusterId: string,
   sample: ServiceSampler,
   approve: () => Promise<RunRecord>,
-  maxLateSampleCount = 0,
+  serviceWaitMs = defaultServiceWaitMs,
 ): Promise<{ readonly run: RunRecord; readonly ended: Promise<SampledRun> }> {
   const over = new AbortController();
   const baseline = await takeBaseline(deps, sample);
   const finishMeasuring = await deps.startMeasuring?.(clusterId);
-  const sampling = sampleUntil(deps, sample, baseline, over.signal, maxLateSampleCount);
+  const sampling = sampleUntil(deps, sample, baseline, over.signal, serviceWaitMs);
   const conclude = async (ending: Promise<RunRecord>): Promise<SampledRun> => {
     const finished = Promise.all([ending.finally(() => over.abort()), sampling]);
     // The canary must return to its usual pace however the run ends.
@@ -71,7 +73,7 @@ async function sampleUntil(
   sample: ServiceSampler,
   first: ServiceSample,
   over: AbortSignal,
-  maxLateSampleCount: number,
+  serviceWaitMs: number,
 ): Promise<readonly ServiceSample[]> {
   const samples = [first];
   const ending = once(over, "abort");
@@ -80,10 +82,13 @@ async function sampleUntil(
     isOver = over.aborted;
     if (deps.closing.aborted) return samples;
   }
-  for (let count = 0; count < maxLateSampleCount && samples.at(-1)?.clients !== "served"; count += 1) {
-    await deps.pause(chooseSamplePauseMs(samples));
+  for (let waitedMs = 0; waitedMs < serviceWaitMs && samples.at(-1)?.clients !== "served";) {
+    const pauseMs = chooseSamplePauseMs(samples);
+    await deps.pause(pauseMs);
     if (deps.closing.aborted) break;
-    samples.push(await sample());
+    const taken = await sample();
+    samples.push(taken);
+    waitedMs += pauseMs + Math.max(0, taken.endedAt - taken.startedAt);
   }
   return samples;
 }

@@ -19,6 +19,16 @@ import "../../../tools/setup/all-engines";
 
 const { clusterId } = fakeCluster;
 const leads = (member: string) => createMessage("fake/leads", { member });
+const failingStep = {
+  title: createMessage("fake/tidy"),
+  node: "n1",
+  effect: { kind: "run", command: { argv: ["false"] } },
+  changes: true,
+  deadlineMs: 1_000,
+  preconditions: [],
+  postconditions: [leads("nobody")],
+  undo: { kind: "needless", reason: createMessage("fake/needless") },
+};
 
 function createModel() {
   const world = {
@@ -29,7 +39,9 @@ function createModel() {
     readOnly: null,
     obstacles: [],
     warnings: [],
+    failsAfterMove: false,
     onMove() {},
+    readFault: () => ({}),
   };
   const listMembers = ({ leader }) =>
     ["a", "b"].map((member) => ({
@@ -47,7 +59,7 @@ function createModel() {
     blockers: ({ leader, isBackBlocked }) => (leader === "b" && isBackBlocked ? [createMessage("fake/not-yet")] : []),
     targets: ({ leader }) => [{ target: leader === "a" ? "b" : "a", blockers: [], replacedLeader: leader }],
     assessWayBack: ({ obstacles }) => ({ blockers: obstacles }),
-    plan: ({ leader, losesData, warnings }, target) => ({
+    plan: ({ leader, losesData, warnings, failsAfterMove }, target) => ({
       steps: [
         {
           title: createMessage("fake/move", { from: leader, to: target }),
@@ -59,6 +71,7 @@ function createModel() {
           postconditions: [leads(target)],
           undo: { kind: "needless", reason: createMessage("fake/needless") },
         },
+        ...(failsAfterMove && target === "b" ? [failingStep] : []),
       ],
       effects: losesData === target ? [{ kind: "possible-loss", message: createMessage("fake/loss") }] : [],
       warnings,
@@ -105,6 +118,8 @@ function createModel() {
         verify: () => Promise.resolve([]),
         whyNoRecord: () => Promise.resolve(null),
         perform: (_id, _step, { command }) => {
+          if (command.argv[0] === "false")
+            return Promise.resolve({ kind: "answered", output: "", problem: createMessage("fake/failed") });
           sent.push((world.leader = command.argv[1]));
           world.onMove();
           return Promise.resolve({ kind: "answered", output: "", problem: null });
@@ -143,6 +158,7 @@ function createModel() {
         fault: null,
         leaders: [world.leader],
         clients: "served",
+        ...(world.leader === "b" && world.readFault()),
       });
     const deps = { ...shared, runner, readState, refresh: turn, closing: closing.signal };
     const operations = createOperationController(deps);
@@ -168,7 +184,7 @@ function createModel() {
       waitBetweenHalves: () => vi.waitUntil(() => runner.runs(clusterId)[0].rehearsal.waitsFor, { interval: 1 }),
     };
   }
-  return { world, sent, start, app: start() };
+  return { world, sent, clock, start, app: start() };
 }
 
 const listCodes = (messages) => messages.map(({ code }) => code);
@@ -230,6 +246,21 @@ describe("a rehearsal", () => {
     expect([outcome, sent]).toEqual(["stopped", ["b"]]);
     expect(listCodes(notes)).toEqual(expect.arrayContaining([code, "rehearsal/left-with"]));
     expect(app.runner.runs(clusterId)[0].needsAcknowledgement).toBe(true);
+  });
+
+  const refusal = { fault: createMessage("fake/Refusing"), clients: "refused" };
+  it.each([
+    ["stay refused", () => refusal, ["b", "a"], "rehearsal/went-back"],
+    ["are refused for a moment", (sinceEndMs) => (sinceEndMs < 2_000 ? refusal : {}), ["b"], "rehearsal/serves"],
+    ["are served despite a fault", () => ({ ...refusal, clients: "served" }), ["b"], "fake/Refusing"],
+  ])("decides on the way back after a failed half if clients %s", async (_what, readFault, moves, code) => {
+    const { app, world, sent, clock } = createModel();
+    world.failsAfterMove = true;
+    world.readFault = () => readFault(clock.nowMs() - (app.runner.runs(clusterId).at(-1).endedAt ?? Infinity));
+    await app.begin();
+    const { outcome, notes } = await app.waitForResult();
+    expect([outcome, sent]).toEqual(["failed", moves]);
+    expect(listCodes(notes)).toContain(code);
   });
 
   it("can be stopped between the halves, and then owes the role until it is abandoned", async () => {
