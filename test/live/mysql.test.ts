@@ -127,6 +127,8 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
   });
 
   it("live: mysql / host-gone: reports a replica on a powered-off host as unreadable, not as stopped", async () => {
+    // After the previous crash, relay-log.info can still name a deleted file, and a second crash would stop replication.
+    await sql("ma3", "STOP SLAVE; START SLAVE");
     await seat.lab.faults.switchOff("ma3");
     cleanUps.push(() => seat.lab.faults.switchOn("ma3"));
     expect(listRoles(await waitFor("unknown ServerNotRead"))).toEqual(["primary", "replica", "missing"]);
