@@ -166,7 +166,8 @@ export function toTestedLink({ replica, channel, source }: ReplicationLink): Lin
 export async function checkReceiverError(inquiry: Inquiry<MysqlSnapshot>): Promise<CheckResult> {
   const link = listSubjectLinks(inquiry).find(({ channel }) => channel.receiver !== "running");
   if (link === undefined) return {};
-  const { receiver, receiverError } = link.channel;
+  const { receiver, receiverError, isRelayLogUnopened } = link.channel;
+  if (isRelayLogUnopened) return blameRelayLog(link);
   if (receiverError === null) return receiver === "stopped" ? blameRequest(link) : {};
   // The finding shows this error already, so it is not quoted again.
   const cause = explainError(inquiry.snapshot, link, receiverError, receiverSigns);
@@ -180,6 +181,7 @@ export async function checkApplierError(inquiry: Inquiry<MysqlSnapshot>): Promis
   const link = listSubjectLinks(inquiry).find(({ channel }) => channel.applier === "stopped");
   if (link === undefined) return {};
   const { replica, channel } = link;
+  if (channel.isRelayLogUnopened) return blameRelayLog(link);
   if (channel.applierError === null) return blameRequest(link);
   if (!isCoordinatorError(channel.applierError)) {
     const cause = explainError(inquiry.snapshot, link, channel.applierError, applierSigns);
@@ -214,6 +216,13 @@ function parseWorkerErrors(text: string): readonly ReplicationError[] {
 
 function blameRequest({ replica: { member } }: ReplicationLink): CheckResult {
   return { causes: [createCause("mysql/cause.stopped-on-request", { member })] };
+}
+
+function blameRelayLog({ replica: { member }, channel }: ReplicationLink): CheckResult {
+  const usesGtids = channel.positioning !== "file";
+  const recoveries = (usesGtids ? start : rebuild).map((action) => ({ action, target: member }));
+  const facts = { member, usesGtids: usesGtids ? "yes" : "no" };
+  return { causes: [createCause("mysql/cause.relay-log-unopened", facts, { recoveries })] };
 }
 
 function explainError(

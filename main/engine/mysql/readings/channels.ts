@@ -51,6 +51,8 @@ export interface ReplicationChannel {
   readonly positioning: "auto" | "slave_pos" | "current_pos" | "file";
   /** `Retrieved_Gtid_Set` or `Gtid_IO_Pos`. It may omit what was applied earlier; see `getReceivedGtids`. */
   readonly retrieved: Gtids;
+  /** True if the server could not open the relay log at its start, as after a crash or a change of its host name. */
+  readonly isRelayLogUnopened: boolean;
   /** How far the source's binary log has been received and applied. */
   readonly readPosition: BinlogPosition;
   readonly appliedPosition: BinlogPosition;
@@ -119,6 +121,15 @@ function parseChannel(row: SqlRow): ReplicationChannel {
     isMariadb &&
     text("Slave_IO_Running") === "No" &&
     Number(optional("Relay_Log_Space") || Infinity) <= maxEmptyRelayLogBytes;
+  // The server counts the space only once the file has opened. After a reset, MariaDB names no file.
+  const isRelayLogUnopened =
+    text("Slave_IO_Running") === "No" &&
+    text("Slave_SQL_Running") === "No" &&
+    optional("Relay_Log_Space") === "0" &&
+    optional("Relay_Log_File") !== "";
+  const retrieved = text(isMariadb ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set");
+  const appliedPosition = { file: text("Relay_Master_Log_File"), offsetBytes: number("Exec_Master_Log_Pos") };
+  const readPosition = { file: text("Master_Log_File"), offsetBytes: number("Read_Master_Log_Pos") };
   return {
     name: text(isMariadb ? "Connection_name" : "Channel_Name"),
     sourceHost: text("Master_Host"),
@@ -152,9 +163,11 @@ function parseChannel(row: SqlRow): ReplicationChannel {
           Current_Pos: "current_pos",
         })
       : choose("Auto_Position", { 0: "file", 1: "auto" }),
-    retrieved: isRelayLogDiscarded ? "" : normalizeGtids(text(isMariadb ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set")),
-    readPosition: { file: text("Master_Log_File"), offsetBytes: number("Read_Master_Log_Pos") },
-    appliedPosition: { file: text("Relay_Master_Log_File"), offsetBytes: number("Exec_Master_Log_Pos") },
+    isRelayLogUnopened,
+    // What is in a relay log that does not open will never be applied, so it does not count as received.
+    retrieved: isRelayLogDiscarded || isRelayLogUnopened ? "" : normalizeGtids(retrieved),
+    readPosition: isRelayLogUnopened ? appliedPosition : readPosition,
+    appliedPosition,
     secondsBehind: row.numberOrNull(resolve("Seconds_Behind_Master")),
     delaySeconds: number("SQL_Delay"),
     filters: filterColumns.flatMap((column) => (optional(column) === "" ? [] : [`${column}=${optional(column)}`])),

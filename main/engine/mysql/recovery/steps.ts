@@ -25,6 +25,7 @@ import {
   getStrictReadOnlyValues,
 } from "./sql";
 import { getGtidOptions } from "./log-start";
+import { listResetStatements } from "./relay-log";
 
 /** A server writes out its buffer pool before it exits, and applies its redo log after a crash. */
 export const processSteps = createStopStartStepBuilders("mysql", conditions, { stopMs: 600_000, startMs: 180_000 });
@@ -129,6 +130,7 @@ export function buildRepointStep(
     const wanted = listWantedThreads(channel);
     return [
       buildReplicaStatement(state, "STOP", name, stopped),
+      ...listResetStatements(replica, channel),
       buildChangeSourceStatement(state, name, {
         ...getAddressOptions(primary),
         ...start,

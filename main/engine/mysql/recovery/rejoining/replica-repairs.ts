@@ -35,6 +35,7 @@ import { describeBackupLock } from "../../locks";
 import { hasNewOwnWrites, sortIdleFirst } from "../../pair";
 import { canSwitchToGtids, usesFilePositions } from "../../positions";
 import { getGtidOptions } from "../log-start";
+import { checkCanResume, listResetStatements } from "../relay-log";
 
 interface ReplicaRepair extends Pick<RecoveryAction<MysqlSnapshot>, "action" | "answers" | "automatic"> {
   readonly applies: (snapshot: MysqlSnapshot, replica: RunningServer, primary: RunningServer) => boolean;
@@ -163,12 +164,16 @@ export const startReplication = createReplicaRepair({
     const purged = listSourcesWithPurgedLogs(snapshot, replica).map(({ member: primary }) =>
       createMessage("mysql/needs-purged-logs", { member: replica.member, primary }),
     );
-    return [isUsable ? null : createMessage("mysql/source-not-usable", { member: replica.member }), ...purged];
+    const unusable = isUsable ? null : createMessage("mysql/source-not-usable", { member: replica.member });
+    return [unusable, ...purged, checkCanResume(replica)];
   },
   plan: (replica, primary, snapshot) => {
     const { member, memberState } = replica;
     const { state } = memberState;
-    const statements = listClusterChannels(replica).map(({ name }) => buildReplicaStatement(state, "START", name));
+    const statements = listClusterChannels(replica).flatMap((channel) => [
+      ...listResetStatements(replica, channel),
+      buildReplicaStatement(state, "START", channel.name),
+    ]);
     const goal = [conditions.replicates(member)];
     const step = buildSqlStep(replica, createMessage("mysql/step.start-replication", { member }), statements, {
       preconditions: [getLeadCondition(primary)],
@@ -182,8 +187,8 @@ export const startReplication = createReplicaRepair({
         : discards
           ? assessRelayLogLoss(snapshot, replica, primary)
           : {};
-    const errors = state.channels.flatMap(({ applierError: error }) =>
-      error === null
+    const errors = state.channels.flatMap(({ applierError: error, isRelayLogUnopened }) =>
+      error === null || isRelayLogUnopened
         ? []
         : [
             createWarning("mysql/warning.applier-may-fail-again", ["replication-stops unchecked"], {
