@@ -25,7 +25,9 @@ describe.skipIf(why !== null)(`Restore tests of Redis ${why ?? ""}`, options, ()
   };
 
   it("repeats an approved test, and reports one that fails or cannot run", async () => {
-    await site.lab.run("g1", "head -c 9000 /dev/urandom | redis-cli -x set a; redis-cli set b 2");
+    // After a diskless sync, the master holds back writes until the replica's first acknowledgement.
+    const write = "head -c 9000 /dev/urandom | redis-cli -x set a; printf 'set b 2\\nwait 2 10000\\n' | redis-cli";
+    expect(await site.lab.run("g1", write)).toBe("OK\nOK\n2\n");
     await site.lab.run("g2", "mkdir /srv/copies; redis-cli --rdb /srv/1.rdb");
     await site.addSource({ tool: "redis-snapshot", node: "g2", location: "/srv/*.rdb*" });
     const recurrence = { everyMs: 60_000, anchorMs: Date.now() + 20_000 };
