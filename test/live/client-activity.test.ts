@@ -74,9 +74,13 @@ describe.skipIf(why !== null)(`What clients experience, on the lab ${why ?? ""}`
     const { console } = await open("g1", "redis-replication");
     await console.read();
     await lab.run("g1", "redis-cli config resetstat");
-    const { members } = await console.read();
-    const rates = members.flatMap((one) => one.figures.filter(({ name }) => name.endsWith("commandRate")));
-    expect(rates.map((one) => one.figure.value)).toEqual([0, 0, 0]);
+    const readRates = async () => {
+      const { members } = await console.read();
+      const rates = members.flatMap((one) => one.figures.filter(({ name }) => name.endsWith("commandRate")));
+      return rates.map(({ figure }) => figure.value ?? figure.state);
+    };
+    expect(await readRates()).toEqual(["missing", 0, 0]);
+    expect(await readRates()).toEqual([0, 0, 0]);
   });
 
   it("live: redis-replication / port-firewalled: is an outage, although Evenkeel reads the master", async () => {

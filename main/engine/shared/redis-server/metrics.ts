@@ -85,6 +85,16 @@ export function buildRateMetric(
   return extractMetric(server.info, unit, () => createMessage("probe/needs-two-readings"));
 }
 
+/** After CONFIG RESETSTAT, the server's own rate lacks samples, and can extrapolate one command to dozens a second. */
+function getReportedCommandRate(server: RedisServer): ObservedMetric {
+  const before = server.before?.info;
+  return extractMetric(server.info, "per-second", ({ runId, statistics }) => {
+    const isReset = before?.runId === runId && statistics.commands < before.statistics.commands;
+    if (isReset) return createMessage("probe/needs-two-readings");
+    return Math.max(0, statistics.commandsPerSecond - measureOwnCommandRate(server));
+  });
+}
+
 /** Builds the memory, cache and client metrics of a data server for the members table. */
 export function buildWorkloadMetrics(engine: string, server: RedisServer): readonly NamedMetric[] {
   const undetermined = createMessage("probe/not-told");
@@ -115,15 +125,7 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
       "keys",
       buildRedisInfoMetric(server, "count", undetermined, (info) => info.keyCount),
     ),
-    {
-      ...of(
-        "commandRate",
-        buildRedisInfoMetric(server, "per-second", undetermined, (info) =>
-          Math.max(0, info.statistics.commandsPerSecond - measureOwnCommandRate(server)),
-        ),
-      ),
-      charted: "per-second",
-    },
+    { ...of("commandRate", getReportedCommandRate(server)), charted: "per-second" },
     of("hitRatio", getHitRatioMetric(server)),
     of(
       "evictionRate",
