@@ -1,10 +1,18 @@
 // Saved writes are still missing on the new leader, so their finding outlasts the advice to save them.
 import type { Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
-import type { RunRecord } from "../model/recovery";
+import type { Plan, RunRecord } from "../model/recovery";
 import { findOffer, hasRecoveryTrait, isLeaderChange } from "./traits";
 
 export const writesSavedCode = "team/save.done";
+
+const savingCodes: readonly string[] = ["team/warning.stranded", "team/warning.stranded-keys", writesSavedCode];
+
+/** A plan that has compared its target says itself what that holds, and saves it. */
+export function omitAdviceToSave(warnings: readonly Message[], { target, comparisons = [] }: Plan): readonly Message[] {
+  const isCompared = comparisons.some(({ member }) => member === target);
+  return warnings.filter(({ code }) => !isCompared || !savingCodes.includes(code));
+}
 
 /** Returns the message that names the file with a member's lost writes, if one of these runs has saved them. */
 export function findSavedWrites(runs: readonly RunRecord[], member: string): Message | undefined {

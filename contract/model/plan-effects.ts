@@ -56,5 +56,7 @@ export const lossComparisonSchema = z.object({
   doubts: z.array(messageSchema),
   /** Set if the member confirms writes before they are on its disk, so that a crash may have left no trace of some. */
   crashDoubt: messageSchema.optional(),
+  /** Set if the writes cannot be counted, but the member's log goes this much further than what its successor received. */
+  unsent: z.object({ successor: z.string(), bytes: z.number() }).optional(),
 });
 export type LossComparison = z.infer<typeof lossComparisonSchema>;

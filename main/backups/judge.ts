@@ -57,6 +57,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
   const disks = listing.all("disk").filter(([own, data]) => own && data);
   const server = seen.server ?? seen.previous?.server;
   const [directories] = listing.all("directories");
+  const slot = listing.all("slot")[0]?.[0] ?? "";
   // A restore of InnoDB files names every increment since the full backup.
   const lastFullIndex = judged.findIndex((one) => isSuccessfulBackup(one) && !one.isIncremental);
   return {
@@ -75,6 +76,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
     }),
     ...(chain && { lastTimeline: chain.lastTimeline }),
     ...(directories && { directories: [...directories] }),
+    ...(/^[a-z0-9_]{1,63}$/.test(slot) && { slot }),
     recoveryPointAt:
       usable === undefined ? null : Math.max(usable.dataAt ?? usable.at, usable.reachedAt ?? 0) + offsetMs,
     missingLog: success?.missingLog ?? null,

@@ -110,7 +110,11 @@ export function createPeerReachabilityCheck({
       const pendingResponse = isResponding(host).then((isResponsive) => (own.hasAnswered = isResponsive));
       if ((await settlesWithin(pendingResponse, hostTimeoutMs)) && own.hasAnswered) return;
     } else if (link.state !== "broken" || !isNetworkError(link.error)) return void failures.delete(node);
-    const testingPeers = links.filter(({ from }) => isReady(from)).slice(0, maxTestingPeers);
+    // A host that only this computer cannot reach would get a harmful test in every poll.
+    const mayBeLost = link.state === "ready" || (failures.get(node) ?? 0) > 0;
+    const testingPeers = links
+      .filter(({ from, isTestHarmful }) => isReady(from) && (mayBeLost || !isTestHarmful))
+      .slice(0, maxTestingPeers);
     const serviceDials = Promise.all(
       testingPeers.map(({ from, target, protocol }) => dialFromPeer(access.node(from), target, protocol)),
     );

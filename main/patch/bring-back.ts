@@ -11,6 +11,7 @@ import {
   waitUntilClear,
   type Obstacle,
 } from "../operation/execution";
+import { hasSettingToReset, omitRestoration } from "./debts";
 import { setHostState, type PatchExecution } from "./execution";
 import { waitForClusters } from "./gates";
 import { describeLostMount, readLostMounts } from "./mounts";
@@ -28,23 +29,46 @@ import { toNotes } from "../../contract/logic/operation";
 const maxBootWaitMs = 3 * 60_000;
 
 /** Returns true if every cluster on the hosts is in sync. The windows end either way, so that what is still wrong alerts. */
-export async function bringBack(execution: PatchExecution, nodes: readonly string[]): Promise<boolean> {
+export async function bringBack(execution: PatchExecution, away: readonly string[]): Promise<boolean> {
   const { deps, patch } = execution;
+  const nodes = away.filter((node) => listClustersOn(deps.inventory.read(), [node]).length > 0);
+  const removed = away.filter((node) => !nodes.includes(node));
   await attempt(execution, () => setHostState(execution, nodes, "starting"));
   const reached = await Promise.all(nodes.map((node) => attempt(execution, () => waitForBoot(execution, node))));
-  const results = [...reached, await attempt(execution, () => endDrains(execution, nodes))];
+  const results = [
+    ...reached,
+    await attempt(execution, () => endDrains(execution, nodes)),
+    await attempt(execution, () => giveUpHosts(execution, removed)),
+  ];
   for (const stopped of patch.stopped.filter(({ node }) => nodes.includes(node))) {
     const isStarted =
       reached[nodes.indexOf(stopped.node)] === true &&
       (await attempt(execution, () => startServers(execution, stopped)));
-    if (!isStarted) await attempt(execution, () => runOn(execution, stopped, composeRestoration(stopped.halves)));
+    if (!isStarted) await attempt(execution, () => resetSettings(execution, stopped));
     results.push(isStarted);
   }
   const isBack = !results.includes(false) && (await attempt(execution, () => waitForSync(execution, nodes)));
-  for (const node of listWindowHosts(execution, nodes).filter((one) => patch.windows.includes(one)))
+  for (const node of listWindowHosts(execution, away).filter((one) => patch.windows.includes(one)))
     if (await attempt(execution, () => deps.windows.end(node)))
       patch.windows = patch.windows.filter((one) => one !== node);
   return isBack;
+}
+
+/** A host that never came back, and has been removed from its clusters, is owed nothing but their settings. */
+async function giveUpHosts(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
+  const { patch } = execution;
+  for (const stopped of patch.stopped.filter(({ node }) => nodes.includes(node))) {
+    await resetSettings(execution, stopped);
+    patch.stopped = patch.stopped.filter((one) => one !== stopped);
+  }
+}
+
+/** Resets the cluster's settings for servers that stay away. Only their start is still owed then. */
+async function resetSettings(execution: PatchExecution, stopped: StoppedServers): Promise<void> {
+  if (!stopped.halves.some(hasSettingToReset)) return;
+  await runOn(execution, stopped, composeRestoration(stopped.halves));
+  stopped.halves = stopped.halves.map(omitRestoration);
+  await save(execution);
 }
 
 /** The boot may still mount a disk or start a server. A reboot by other means may not have ended at all. */

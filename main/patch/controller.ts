@@ -45,7 +45,11 @@ export function createPatchController(deps: PatchDeps, store: PatchStore): Patch
       const assessment = deps.monitor.latest(debt.clusterId);
       return isSettled(debt, { sinceMs: patch.updatedAt, assessment, runs: runner.listStoredRuns() });
     };
-    return settleDebts(patch, isPaid);
+    // No recovery can end the drain of a server that has been removed.
+    const draining = patch.draining.filter(({ clusterId, member }) =>
+      deps.findCluster(clusterId)?.members.some((one) => one.member === member),
+    );
+    return settleDebts({ ...patch, draining }, isPaid);
   }
 
   /** The end is shown only once it has been saved, because a command line exits when it sees it. */

@@ -10,6 +10,10 @@ export function hasSettingToReset({ afterStart }: SecondHalf): boolean {
   return afterStart.some(({ independentPart }) => independentPart === restorationPart);
 }
 
+export function omitRestoration(half: SecondHalf): SecondHalf {
+  return { ...half, afterStart: half.afterStart.filter(({ independentPart }) => independentPart !== restorationPart) };
+}
+
 export function listDebts(patch: StoredPatch): readonly Debt[] {
   if (!isActive(patch) && !isUnfinished(patch) && !patch.isOwing) return [];
   const ofStops = patch.stopped.flatMap(({ clusterId, halves, haveRun }) =>

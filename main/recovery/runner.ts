@@ -28,6 +28,7 @@ import { createRunExecutor } from "./execute/run-executor";
 import { isRiskAccepted, type AcceptedRisk } from "./plan/accepted-risk";
 import type { OldLeaderAwaitingFencing } from "./journal/deferred-fences";
 import type { LossComparison } from "../../contract/model/plan-effects";
+import { omitAdviceToSave } from "../../contract/logic/saved-writes";
 import { compareBeforeReturn } from "./plan/compare-replaced";
 import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
@@ -186,7 +187,11 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     // the plan. It is the likely cause of the cluster's current state.
     if (rival !== null) return { state: "refused", objections: [rival] };
     if (response.state === "refused") return response;
-    const warnings = [...warnOfOvertaking(listRawRuns(clusterId), response.plan), ...shared, ...response.plan.warnings];
+    const warnings = [
+      ...warnOfOvertaking(listRawRuns(clusterId), response.plan),
+      ...omitAdviceToSave(shared, response.plan),
+      ...response.plan.warnings,
+    ];
     return { ...response, plan: { ...response.plan, warnings } };
   }
 

@@ -1,4 +1,4 @@
-import { type Message, createMessage } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Monitor } from "../monitor/monitor";
@@ -35,19 +35,18 @@ export function createRunFactRecorder(
       return compareReplacedLeader(performer, engine.safety, await monitor.observe(engine, cluster), member);
     });
     if (found === null) return [];
-    const { comparison, command = "" } = found;
+    const { comparison, command = "", doubtedCount = 0 } = found;
     const { successor, count, unit } = comparison;
     addComparison(cluster.clusterId, comparison);
-    if (count !== null && count > 0) {
+    if (count !== null && count + doubtedCount > 0) {
       const reference = referToMember(cluster, store.machines, member);
       const key = buildFactKey("stranded", reference.machine ?? member, String(reference.port));
-      const content = { kind: "stranded", member: reference, successor, lostCount: count, unit, command } as const;
+      const extent = count > 0 ? { lostCount: count } : { lostCount: doubtedCount, isDoubted: true };
+      const content = { kind: "stranded", member: reference, successor, ...extent, unit, command } as const;
       await store.publish(cluster, [{ key, content }]);
       if (context.core.watch) monitor.refreshSoon(cluster.clusterId);
     }
-    const loss = assessComparison(comparison);
-    const advice = loss.answer === "none" ? [] : [createMessage("team/stranded.copy-first", { member })];
-    return [...describeLoss(loss), ...advice];
+    return describeLoss(assessComparison(comparison));
   }
 
   async function recordLeader(cluster: Cluster, { runId, operator }: RunRecord, member: string): Promise<void> {

@@ -48,6 +48,8 @@ const contentSchema = z.discriminatedUnion("kind", [
     successor: textSchema,
     lostCount: z.number(),
     unit: z.enum(["transactions", "keys"]).optional(),
+    /** Set if the successor may have received all of them, and deleted them since. */
+    isDoubted: z.boolean().optional(),
     /** Empty if the engine has no command that lists the writes. */
     command: z.string(),
     isAccepted: z.boolean().optional(),

@@ -100,11 +100,20 @@ function describeRun(fact: HostFactOf<"run">): Message["facts"] {
 }
 
 function describeStranded(
-  { key, content: { successor, lostCount, unit, command } }: HostFactOf<"stranded">,
+  { key, content: { successor, lostCount, unit, command, isDoubted } }: HostFactOf<"stranded">,
   member: string,
 ): Message["facts"] {
-  const wording = unit === "keys" && { unit, headline: "team/stranded.keys", remedy: "team/stranded.keys.repair" };
-  return { member, successor, lostCount, command, dismissalCode: key, ...wording };
+  const headline = isDoubted ? "team/stranded.keys-doubted" : "team/stranded.keys";
+  const wording = unit === "keys" && { unit, headline, remedy: "team/stranded.keys.repair" };
+  return {
+    member,
+    successor,
+    lostCount,
+    command,
+    dismissalCode: key,
+    ...wording,
+    ...(isDoubted && { isDoubted: "yes" }),
+  };
 }
 
 /** Lists what an operator must know before approving a run on `target`. */
@@ -157,7 +166,11 @@ export function listFactFindings(view: FactView): readonly Finding[] {
       if (member === undefined || fact.content.isAccepted) return [];
       return [
         {
-          ...create("team/StrandedWrites", "critical", describeStranded(fact, member)),
+          ...create(
+            "team/StrandedWrites",
+            fact.content.isDoubted ? "degraded" : "critical",
+            describeStranded(fact, member),
+          ),
           kind: "data",
           subject: { kind: "member", member },
         },

@@ -32,6 +32,7 @@ case $location in /*) home=$location;; *) home=$(setting backup_directory "$(set
 base=$(setting basebackups_directory "$home/base") wals=$(setting wals_directory "$home/wals")
 enter "$base"; enter "$wals"
 put directories "$base" "$wals" "$(setting incoming_wals_directory "$home/incoming")" "$(setting streaming_wals_directory "$home/streaming")"
+case $(setting streaming_archiver off) in [Oo][Nn]|[Tt]*|[Yy]*|1) put slot "$(setting slot_name)";; esac
 for info in "$base"/*/backup.info "$home"/meta/*-backup.info; do
  [ -e "$info" ] || continue
  [ -r "$info" ] || fail "$info: Permission denied"

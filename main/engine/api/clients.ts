@@ -21,6 +21,8 @@ export interface ClientEndpoint {
   readonly leadsData?: boolean;
   /** Set if the server logs a connection that sends no request. It is then tested less often. */
   readonly isTestLogged?: boolean;
+  /** Set if every test that reaches the server costs it more than the last. The port is then not tested. */
+  readonly isTestHarmful?: true;
 }
 
 /** The application's own query, and the host of the server that should answer it. */

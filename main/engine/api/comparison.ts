@@ -6,7 +6,10 @@ export function summarizeComparison(
   member: string,
   found: StrandedWrites | FailedComparison,
 ): Omit<LossComparison, "measuredMs"> {
-  if ("problem" in found) return { member, successor: "", count: null, unit: "transactions", doubts: [found.problem] };
+  if ("problem" in found) {
+    const { problem, ...unsent } = found;
+    return { member, successor: "", count: null, unit: "transactions", doubts: [problem], ...unsent };
+  }
   const { successor, lostCount, unit, doubts, crashDoubt } = found;
   return { member, successor, count: lostCount, unit, doubts: [...doubts], ...(crashDoubt && { crashDoubt }) };
 }

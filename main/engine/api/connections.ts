@@ -23,6 +23,8 @@ export interface PeerConnection {
   /** As `from` is or would be configured. */
   readonly address: { readonly host: string; readonly port: number };
   readonly protocol?: GreetingProtocol | undefined;
+  /** As in `ClientEndpoint`. Only a real login is then tried. */
+  readonly isTestHarmful?: true;
   /** True if the member may take another path than its host, as in a container. A failed test of the port then proves nothing. */
   readonly isIndirect?: boolean;
   /** True if nothing listens on the port until the occasion, so that a refusal shows a working path. */

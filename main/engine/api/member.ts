@@ -68,6 +68,8 @@ export interface ReplicationConnection {
   readonly to: string;
   readonly target: { readonly kind: "tcp"; readonly host: string; readonly port: number };
   readonly protocol?: GreetingProtocol;
+  /** As in `ClientEndpoint`. It is then tested only when its host falls silent. */
+  readonly isTestHarmful?: true;
   /** Set if the snapshot proves that it works. An examination then leaves it alone, because the server may log a test. */
   readonly isWorking?: true;
 }

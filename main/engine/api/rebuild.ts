@@ -37,6 +37,8 @@ export interface RestoredServer {
   readonly replicationRoles: readonly { readonly name: string; readonly isSuperuser: boolean }[];
   /** True if its settings have a replication login. */
   readonly hasLogin: boolean;
+  /** The replication slots that it has been given for the archives that stream its log. */
+  readonly archiveSlots: readonly string[];
   /** The scheduled events that replication has disabled on the replica that was backed up. */
   readonly disabledEvents: readonly string[];
   /** Where the stopped copy is, and the account that owns it. */

@@ -237,6 +237,8 @@ export interface Step extends CommandWithConditions, RoleChange {
   readonly stops?: string;
   /** The member whose clients all lose their sessions in another way. */
   readonly disconnects?: string;
+  /** The member whose data is replaced by its leader's. With `keepsOldData`, the step itself sets the old files aside. */
+  readonly overwrites?: { readonly member: string; readonly keepsOldData?: true };
   /**
    * Names a part of the plan that the rest does not depend on, such as the steps that repoint one replica. If a step of the
    * part fails, the run skips the part's other steps, continues, and reports the part as left undone. Rollback stays within the

@@ -5,7 +5,7 @@ import type { EvidenceId } from "../../../contract/model/metric";
 import type { LossComparison } from "../../../contract/model/plan-effects";
 import type { ConnectionNeed, ConnectionOccasion } from "./connections";
 import type { PartialRecoveryPlan } from "./plan-parts";
-import type { Condition, HostPrerequisite, PlanLookup, Replacement } from "./recovery";
+import type { Condition, HostPrerequisite, PlanLookup, Replacement, Step } from "./recovery";
 import type { LockOutage, LockRivalry } from "../shared/safety/leader-lock";
 import type { Outage } from "../shared/safety/leader-replacement";
 import type { Rivalry } from "../shared/safety/split-brain";
@@ -41,34 +41,41 @@ export interface EngineSafetyFacts<S> {
    * data automatically. Returns null if the member is known to hold nothing of its own.
    */
   describeDiscardedWrites?(snapshot: S, member: string, lookUp: PlanLookup): DiscardedWrites | null;
+  /** The same for a step that `overwrites` the member, as a rewind does. */
+  describeOverwrittenWrites?(snapshot: S, member: string, lookUp: PlanLookup): DiscardedWrites | null;
 }
 
 export interface DiscardedWrites {
   readonly writes: StrandedWrites | FailedComparison;
-  /** Null if the files cannot be located. */
-  readonly logs: StrandedLogs | null;
-  readonly isStopped: Condition;
-  /** Says what can be done with a copy of those files. */
-  readonly savedForm: Message;
+  /** The ways to save them, the most useful first. Empty if the files cannot be located. */
+  readonly copies: readonly WritesCopy[];
+  /** Holds while the member accepts no further write. */
+  readonly isOutOfService: Condition;
   /** Set while no successor has been elected. The member keeps its writes if it is back before that. */
   readonly mayStillLead?: boolean;
 }
 
 /** The files that hold a replaced leader's own writes, as its host sees them. */
-export interface StrandedLogs {
+export interface WritesCopy {
   readonly account: string;
   readonly directory: string;
   /** Names or shell patterns. */
   readonly files: readonly string[];
   /** Set if a rewind or rebuild replaces this directory, so that no copy may be kept in it. */
   readonly dataDirectory?: string;
+  /** Says how to get the writes back from a copy of these files. */
+  readonly form: Message;
   /** Why the files may not hold all of those writes. */
   readonly doubt?: Message;
+  /** Set if the writes are only in memory: the step that writes the files, and their size at most. */
+  readonly unwritten?: { readonly step: Step; readonly sizeBytes: number };
 }
 
 /** Why a replaced leader could not be compared with its successor. */
 export interface FailedComparison {
   readonly problem: Message;
+  /** Set if the writes cannot be counted, but the member's log is known to go further than its successor's. */
+  readonly unsent?: LossComparison["unsent"];
 }
 
 export interface StrandedWrites {
@@ -76,6 +83,8 @@ export interface StrandedWrites {
   /** The successor lacks at least this many of the member's committed transactions, or of its keys. */
   readonly lostCount: number;
   readonly unit: LossComparison["unit"];
+  /** How many more only the member has. The successor may have received and then deleted them. */
+  readonly doubtedCount?: number;
   /** Why it may lack more. */
   readonly doubts: readonly Message[];
   /** Set if the member confirms writes before they are on its disk. */

@@ -33,7 +33,11 @@ export const mysqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof mysqlS
   locateServer: ({ settings }) => ({ host: settings.peerHost, port: settings.peerPort }),
   identifyServer: ({ variables }) =>
     variables.kind === "value"
-      ? { instanceId: identify(variables.value).instanceId, isLeader: acceptsWrites(variables.value) }
+      ? {
+          instanceId: identify(variables.value).instanceId,
+          isLeader: acceptsWrites(variables.value),
+          ...(variables.value.delaysRefusedLogins && { isTestHarmful: true }),
+        }
       : null,
   listenSetting: "bind_address",
   // A test ends in a refused login, which MariaDB logs.

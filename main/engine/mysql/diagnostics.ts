@@ -8,14 +8,14 @@ import { refineCauses } from "../shared/investigate/refine";
 import { listExitChecks } from "../shared/process/exit-checks";
 import { explainBinaryLogs, listMysqlFiles } from "./investigate/disk";
 import { explainUnknownOption } from "./investigate/start-refusal";
-import { listSubjectLinks, toTestedLink } from "./investigate/threads";
+import { listSubjectLinks, listTestedLinks } from "./investigate/threads";
 import { listLinks } from "./lag";
 import type { mysqlSettings } from "./settings";
 import { findSolePrimary, type MysqlSnapshot } from "./snapshot";
 
 type MysqlCheck = Check<MysqlSnapshot>;
 
-const checkSourceLink = checkLinks<MysqlSnapshot>((inquiry) => listSubjectLinks(inquiry).map(toTestedLink));
+const checkSourceLink = checkLinks<MysqlSnapshot>((inquiry) => listTestedLinks(listSubjectLinks(inquiry)));
 
 /** Whatever keeps a replica from an address that is not the primary's own, following the primary may cure it. */
 export const checkLostSource: MysqlCheck = async (inquiry) => {
@@ -37,7 +37,7 @@ export const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
   }),
 ]);
 export const acknowledgementChecks: readonly MysqlCheck[] = [
-  checkLinks(({ snapshot }) => listLinks(snapshot).map(toTestedLink)),
+  checkLinks(({ snapshot }) => listTestedLinks(listLinks(snapshot))),
   checkDirectories(selectReplicas),
 ];
 export const receiverChecks: readonly MysqlCheck[] = [checkSourceLink, checkDirectories(selectNamedIn("source"))];

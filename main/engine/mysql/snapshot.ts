@@ -10,6 +10,7 @@ import type { MysqlProbes, MysqlReadings } from "./readings/probes";
 import { recallPrimary, type RememberedPrimary, recallRing, recallActiveMasters } from "./recovery/memory";
 import { acceptsWrites, type GtidState, type ServerVariables } from "./readings/server-state";
 import type { MysqlMemberConfig, mysqlSettings } from "./settings";
+import { isLinkTestHarmful } from "./refused-logins";
 
 /** The three readings without which a server's role is unknown. */
 export interface ServerState extends ServerVariables {
@@ -354,7 +355,10 @@ export function listReplicationLinks(snapshot: MysqlSnapshot): readonly Replicat
       const source = findChannelSource(snapshot.servers, replica, channel);
       if (source === null) return [];
       const target = { kind: "tcp", host: channel.sourceHost, port: channel.sourcePort } as const;
-      return [{ from: replica.node, to: source.node, target, protocol: "mysql" }];
+      const isTestHarmful = isLinkTestHarmful({ replica, channel, source });
+      return [
+        { from: replica.node, to: source.node, target, protocol: "mysql", ...(isTestHarmful && { isTestHarmful }) },
+      ];
     }),
   );
 }

@@ -9,6 +9,7 @@ import {
   getSavedMasterAddress,
   createReplicaRoleCheck,
 } from "../shared/redis-server/next-start/saved-role";
+import { describeResyncedWrites } from "../shared/redis-server/resync";
 import { getServerInfo } from "../shared/redis-server/server";
 import { listRedisStartChecks } from "../shared/redis-server/next-start/checks";
 import {
@@ -47,6 +48,13 @@ export const replicationSafety: EngineSafetyFacts<ReplicationSnapshot> = {
   describeRivalry,
   describeStrandedWrites,
   describeDiscardedWrites,
+  describeOverwrittenWrites: (snapshot, member, lookUp) => {
+    const [server, master] = [findServer(snapshot, member), findSoleMaster(snapshot)];
+    if (server === null || master === null) return null;
+    return describeResyncedWrites("redis-replication", server, master, () =>
+      describeStrandedWrites(snapshot, member, lookUp),
+    );
+  },
   // Only a plan can read the data files.
   describeStart: (snapshot, member, lookUp) => {
     const server = findServer(snapshot, member);

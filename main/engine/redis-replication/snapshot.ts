@@ -1,6 +1,6 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { ConnectedReplica } from "../../probe/parse/redis-info";
-import type { Reading } from "../../probe/probe";
+import { isTimeoutMessage, type Reading } from "../../probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import { memoizeByObject } from "../shared/memoize";
 import { isLoopback } from "../shared/network/loopback";
@@ -31,7 +31,7 @@ export interface ReplicationServer extends RedisServer {
    * The server's parsed configuration file, or null if it has none. Evenkeel reads the file only for recovery actions.
    */
   readonly config: Reading<RedisConfigFile> | null;
-  /** The OS user as which the configuration file was read. Edits to the file run as the same user. */
+  /** The OS user that edits the configuration file. */
   readonly configAccount: string;
   /** Set if this server was the only master when Evenkeel last saw one. */
   readonly ledLast: LastLeader | null;
@@ -53,7 +53,6 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
   return {
     servers: members.map((member) => {
       const { slowCalls, replicasNeeded, saving, sentinelCount, announcedPing, config, rootConfig } = member.readings;
-      const isRootConfig = rootConfig?.kind === "value";
       return {
         ...buildRedisServerSnapshot("redis-replication", member, listReceivers(member, members)),
         memberConfig: migrateLegacyStartCommand(member.memberConfig),
@@ -63,11 +62,25 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
         sentinelCount,
         announcedPing,
         ledLast: recallIfLedLast(member.memory, member.memberConfig.member),
-        config: (isRootConfig ? rootConfig : config) ?? null,
-        configAccount: isRootConfig || rootConfig === undefined ? "root" : member.memberConfig.settings.account,
+        config: (rootConfig?.kind === "value" ? rootConfig : config) ?? null,
+        configAccount: chooseConfigAccount(member),
       };
     }),
   };
+}
+
+/**
+ * The server's account edits the file if it can, and otherwise root. A timeout says nothing about the account's rights,
+ * so the file's owner decides then. Otherwise one slow reading would change the plan, and its approval would be refused.
+ */
+function chooseConfigAccount({ memberConfig, readings: { config, rootConfig } }: ServerReadings): string {
+  const { account, configFile } = memberConfig.settings;
+  if (rootConfig === undefined) return "root";
+  if (rootConfig.kind !== "value") return account;
+  const hasTimedOut = config?.kind === "failed" && isTimeoutMessage(config.reason);
+  const { owners, roleFiles } = rootConfig.value;
+  const isOwner = [configFile, ...roleFiles].every((file) => owners.get(file) === account);
+  return hasTimedOut && isOwner ? account : "root";
 }
 
 /**

@@ -4,6 +4,7 @@ import { parseStringReply } from "../../probe/parse/redis-reply";
 import type { PlanLookup } from "../api/recovery";
 import type { FailedComparison, StrandedWrites } from "../api/safety";
 import { createRedisCommandProbe, getReplicationInfo, getServerInfo } from "../shared/redis-server/server";
+import { hasReceivedAllOf } from "../shared/redis-server/stream-history";
 import { getRunningSetting, isOlderThan } from "../shared/redis-server/takeover/access";
 import { hashScript, scanScript } from "../shared/redis-server/verify/scripts";
 import { type ReplicationServer, type ReplicationSnapshot, findServer, findSoleMaster, isFenced } from "./snapshot";
@@ -13,9 +14,11 @@ import { isCanaryKey } from "../shared/redis-server/canary/scripts";
 const maxComparedKeys = 50_000;
 const keysPerPage = 500;
 
-/** Matches the lines of INFO which show that a server may have removed a key, such as `cmdstat_lpop:calls=3,…`. */
-const removalPattern =
-  /^(?:cmdstat_(?:\w*(?:del|pop|rem|trim|move|store|flush|rename|expire)\w*|unlink|migrate|swapdb|getex|sort):|(?:expired|evicted)_keys:[1-9])/m;
+/** Each call of these removes at most one key, as when it takes the last element of a list. */
+const singleRemovalPattern =
+  /^(?:cmdstat_(?:\w+del\w*|\w*(?:pop|rem|trim|move|store|rename|expire)\w*|getex|sort):calls=|(?:expired|evicted)_keys:)(\d+)/gm;
+/** One call of these can remove any number of keys. */
+const bulkRemovalPattern = /^cmdstat_(?:del\w*|unlink|flush\w*|migrate|swapdb):calls=[1-9]/m;
 
 interface Servers {
   readonly old: ReplicationServer;
@@ -38,33 +41,40 @@ export function describeStrandedWrites(
   const successor = findSoleMaster(snapshot);
   if (successor === null) return { problem: createMessage("safety/no-successor-to-compare") };
   const servers = { old, successor, lookUp };
+  if (hasReceivedAllOf(successor, old)) return judgeKeys(servers, [], 0);
   const pairs = hashAllKeys(servers);
   if ("problem" in pairs) return pairs;
   const statistics = ask(servers, successor, "INFO", "all");
   if (typeof statistics !== "string") return statistics;
   // The statistics of a successor that has restarted, and so has no earlier ID, do not reach back to the failover.
   const hasRestarted = /^0*$/.test(getReplicationInfo(successor)?.earlierReplicationId ?? "");
-  return judgeKeys(servers, pairs, hasRestarted || removalPattern.test(statistics));
+  return judgeKeys(servers, pairs, hasRestarted ? Infinity : countMostRemovals(statistics));
 }
 
-function judgeKeys({ old, successor }: Servers, pairs: readonly HashPair[], mayHaveRemoved: boolean): StrandedWrites {
+/** Returns how many keys a server can have removed, from lines of INFO such as `cmdstat_lpop:calls=3,…` and `expired_keys:2`. */
+export function countMostRemovals(statistics: string): number {
+  if (bulkRemovalPattern.test(statistics)) return Infinity;
+  return [...statistics.matchAll(singleRemovalPattern)].reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+function judgeKeys({ old, successor }: Servers, pairs: readonly HashPair[], mostRemovals: number): StrandedWrites {
   const names = { member: old.member, successor: successor.member };
   const held = pairs.filter(([own]) => own !== "none");
   const absentCount = held.filter(([, other]) => other === "none").length;
+  const doubtedCount = Math.min(absentCount, mostRemovals);
   const unequalCount = held.filter(([own, other]) => other !== "none" && (own !== other || !isWhole(own))).length;
   const isDurable =
     getRunningSetting(old, "appendonly") === "yes" && getRunningSetting(old, "appendfsync") === "always";
   const doubts: readonly (Message | false)[] = [
-    mayHaveRemoved &&
-      absentCount > 0 &&
-      createMessage("redis-replication/compare.maybe-deleted", { ...names, count: absentCount }),
+    doubtedCount > 0 && createMessage("redis-replication/compare.maybe-deleted", { ...names, count: doubtedCount }),
     unequalCount > 0 && createMessage("redis-replication/compare.unequal", { ...names, count: unequalCount }),
     pairs.length >= maxComparedKeys &&
       createMessage("redis-replication/compare.partial", { ...names, count: pairs.length }),
   ];
   return {
     successor: successor.member,
-    lostCount: mayHaveRemoved ? 0 : absentCount,
+    lostCount: absentCount - doubtedCount,
+    doubtedCount,
     unit: "keys",
     doubts: doubts.filter((one) => one !== false),
     crashDoubt: isDurable ? null : createMessage("redis-replication/compare.not-durable", { member: old.member }),

@@ -1,6 +1,7 @@
 // No poll sees the commits of a leader's last moments. They are counted on its disk, before a start discards them.
 import { createHash } from "node:crypto";
 import { hasStartedReplaced } from "../../../contract/logic/data-loss";
+import type { LossComparison } from "../../../contract/model/plan-effects";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { EventRecord, Loss } from "./record";
 
@@ -13,13 +14,25 @@ export function noteCountedLosses(record: EventRecord, runs: readonly RunRecord[
 }
 
 function listLosses({ exits }: EventRecord, run: RunRecord): readonly Loss[] {
-  return (run.comparisons ?? []).flatMap(({ member, successor, count, unit }) => {
-    if (!count || !hasStartedReplaced(run, member)) return [];
+  return (run.comparisons ?? []).flatMap((comparison) => {
+    const { member } = comparison;
+    const extent = measureLoss(comparison);
+    if (extent === null || !hasStartedReplaced(run, member)) return [];
     const exit = exits.find((one) => one.member === member && one.noticedAtMs <= run.approvedAt);
     const atMs = exit?.noticedAtMs ?? run.approvedAt;
     const code = createHash("sha256").update(`${run.runId} ${member}`).digest("hex").slice(0, 8);
-    return { code, member: successor, predecessor: member, exit: "unknown", count, unit, atMs, lastAtMs: atMs };
+    return { code, ...extent, predecessor: member, exit: "unknown", atMs, lastAtMs: atMs };
   });
+}
+
+function measureLoss({
+  successor,
+  count,
+  unit,
+  unsent,
+}: LossComparison): Pick<Loss, "member" | "count" | "unit"> | null {
+  if (unsent !== undefined) return { member: unsent.successor, count: unsent.bytes, unit: "bytes" };
+  return count === null || count === 0 ? null : { member: successor, count, unit };
 }
 
 /** If a poll has reported the same takeover, the exact count takes the place of its estimate. */

@@ -12,7 +12,9 @@ import type { PlanningDeps, RecoveryPlanRequest } from "./planning";
 export interface ReplacedLeaderReading {
   readonly comparison: LossComparison;
   /** A shell command that lists the lost writes on the member's host, if the engine has one. */
-  readonly command: string | undefined;
+  readonly command?: string | undefined;
+  /** How many more keys only the member has, which its successor may have deleted. */
+  readonly doubtedCount?: number | undefined;
 }
 
 /** Counts the writes that only a replaced leader holds. Returns null if the engine cannot, or if the member is not fenced. */
@@ -28,7 +30,7 @@ export async function compareReplacedLeader<S>(
   );
   if (found === null) return null;
   const comparison = { ...summarizeComparison(member, found), measuredMs: takenAt };
-  return { comparison, command: "problem" in found ? undefined : found.command };
+  return "problem" in found ? { comparison } : { comparison, command: found.command, doubtedCount: found.doubtedCount };
 }
 
 /** A plan that brings a replaced leader back is the last chance to count its writes. Returns null for any other plan. */

@@ -65,7 +65,12 @@ export async function planRebuild(
   const copy = await findCheckedCopy(deps, cluster, { ...loss, members: leaders }, request);
   if (copy === null) {
     const lastLeaderNode = loss.members.find(({ ledLast }) => ledLast)?.node;
-    const settings = { replica_user: loss.newLogin?.user ?? "", login_file: loss.newLogin?.file ?? "" };
+    const slots = deps.backups.tracker.listStatuses(cluster).flatMap(({ reading }) => reading?.slot ?? []);
+    const settings = {
+      replica_user: loss.newLogin?.user ?? "",
+      login_file: loss.newLogin?.file ?? "",
+      archive_slots: [...new Set(slots)],
+    };
     return planDraft(
       deps,
       await draftCopy(deps, cluster, request, { nodes: leaders.map(({ node }) => node), settings, lastLeaderNode }),
@@ -157,6 +162,7 @@ function describeCopy(
       version: findRecord(records, "server")?.[0] ?? "",
       replicationRoles: roles.map(([name = "", isSuperuser]) => ({ name, isSuperuser: isSuperuser === "t" })),
       hasLogin: findRecord(records, "has-login") !== undefined,
+      archiveSlots: listRecords(records, "archive-slot").flat(),
       disabledEvents: listRecords(records, "disabled-event").flat(),
       files: { dataDirectory: `${work}/data`, configFile: `${work}/postgresql.conf`, account },
     },

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import {
@@ -29,9 +29,9 @@ describe("a configuration file", () => {
       "my dump.rdb": "REDIS",
     });
     expect(output).not.toContain("hunter");
-    const { directives, roleFiles, dataFiles } = parseRedisConfigScan(output);
+    const { directives, roleFiles, owners, dataFiles } = parseRedisConfigScan(output);
     expect(Object.fromEntries(directives)).toMatchObject({ replicaof: "10.0.0.1 6379", "master-login": "set" });
-    expect(roleFiles).toHaveLength(2);
+    expect(roleFiles.map((file) => owners.get(file))).toEqual([userInfo().username, userInfo().username]);
     expect(dataFiles).toMatchObject({ snapshot: { ageSeconds: expect.any(Number) }, appendOnly: null });
   });
 

@@ -80,6 +80,24 @@ describe("a failover", () => {
     expect(made.warnings.map(({ code }) => code)).toContain(`${id}/unsaved.read-only`);
   });
 
+  it.each([
+    ["redis", "ssh/deadline", "redis"],
+    ["root", "ssh/deadline", "root"],
+    ["redis", "probe/unreadable", "root"],
+  ])("edits a file of %s, whose reading as the server's account ended with %s, as %s", (owner, code, account) => {
+    const { steps } = redisReplicationEngine.open((engine) => {
+      const addOwner = (raw, probe) => (probe === "config" ? `owner ${owner} /etc/redis/redis.conf\n${raw}` : raw);
+      const members = replayCase(engine, "leader-killed", addOwner).map(({ readings, ...member }) => {
+        const failed = { kind: "failed", reason: { code, facts: {} }, evidence: readings.config.evidence };
+        return { ...member, readings: { ...readings, config: failed, rootConfig: readings.config } };
+      });
+      const failover = engine.recoveries.find(({ action }) => action === `${id}/failover`)!;
+      return failover.plan(engine.snapshot(members), findCandidate());
+    });
+    const edits = steps.filter(({ title }) => title.code.startsWith(`${id}/step.save`));
+    expect(edits.map(({ effect }) => effect.command.runAs)).toEqual([account, account, account]);
+  });
+
   it("offers only the most up-to-date replica", () => {
     const behind = findCandidate();
     const offers = listFailovers((raw, _, member) =>

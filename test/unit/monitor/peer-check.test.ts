@@ -11,7 +11,14 @@ const stream = { destroy: () => undefined };
 const fails = (problem) => () => Promise.reject(new SshError("dial-refused", "p2", { problem }));
 
 /** Creates a check for a primary p1 that does not answer this computer, and whose standbys dial it as given. */
-function createScene({ p2 = never, p3 = p2, roundTripMs = 1, primaryMs = 3_600_000, isRecovering = false } = {}) {
+function createScene({
+  p2 = never,
+  p3 = p2,
+  roundTripMs = 1,
+  primaryMs = 3_600_000,
+  isRecovering = false,
+  isTestHarmful,
+} = {}) {
   const dials = { p2: vi.fn(p2), p3: vi.fn(p3) };
   let primary = { state: "ready" };
   const access = {
@@ -23,7 +30,14 @@ function createScene({ p2 = never, p3 = p2, roundTripMs = 1, primaryMs = 3_600_0
     retryNow: vi.fn(),
   };
   const check = createPeerReachabilityCheck({ access, isRecovering: () => isRecovering, getSshPort: () => 22 });
-  check.note(["p2", "p3"].map((from) => ({ from, to: "p1", target: { kind: "tcp", host: "10.0.0.1", port: 5432 } })));
+  check.note(
+    ["p2", "p3"].map((from) => ({
+      from,
+      to: "p1",
+      isTestHarmful,
+      target: { kind: "tcp", host: "10.0.0.1", port: 5432 },
+    })),
+  );
   const poll = async (polled = never()) => {
     await Promise.all([check.run(polled), vi.advanceTimersByTimeAsync(30_000)]);
     return check.verdict();
@@ -61,6 +75,16 @@ it("leaves the SSH port alone if the service port answers", async () => {
   const { poll, dials } = createScene({ p2: () => after(1, stream) });
   await poll();
   expect(dials.p2.mock.calls.map(([{ port }]) => port)).toEqual([5432]);
+});
+
+it("makes a harmful test to find a lost host, but does not repeat it while only SSH is cut off", async () => {
+  const lost = createScene({ isTestHarmful: true });
+  expect([await lost.poll(), await lost.poll()]).toEqual(["suspected", "confirmed"]);
+
+  const { poll, dials, access } = createScene({ p2: () => after(1, stream), isTestHarmful: true });
+  access.abandon("p1", new SshError("silent", "p1", {}));
+  expect(await poll()).toBe("none");
+  expect(dials.p2).not.toHaveBeenCalled();
 });
 
 it("reconnects without backoff once a peer reaches the host again", async () => {

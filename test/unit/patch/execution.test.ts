@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import "../../../tools/setup/all-engines";
-import { cluster, createModel, names } from "./model";
+import { buildStep, cluster, createModel, names } from "./model";
 
 vi.mock("../../../main/patch/read", async (importOriginal) => ({
   ...(await importOriginal()),
@@ -8,7 +8,7 @@ vi.mock("../../../main/patch/read", async (importOriginal) => ({
   readScene: (deps) =>
     Promise.resolve(deps.model.readScene?.() ?? { observed: new Map(), failoverBlockers: new Map() }),
   readVersions: () => Promise.resolve({ kernel: "6", servers: [] }),
-  readBootState: (deps) => Promise.resolve(deps.model.world.boot ?? { kind: "up" }),
+  readBootState: (deps, node) => Promise.resolve(deps.model.world.boot ?? deps.model.bootOf?.(node) ?? { kind: "up" }),
   readRebootNeed: (deps) => Promise.resolve(deps.model.world.needsReboot),
   findPackageLockHolder: (deps) => Promise.resolve(deps.model.world.lockHolder ?? null),
 }));
@@ -478,5 +478,29 @@ describe("the gates of a patch", () => {
     model.sent.length = 0;
     const { state } = await model.follow(model.approve(["c"]));
     expect([state, model.sent, model.listOwed(patchId)]).toEqual(["done", ["start b", ...listTurn("c")], []]);
+  });
+});
+
+describe("a patch whose host never comes back", () => {
+  const reset = buildStep("reset", "a", "runs", { independentPart: "cluster settings", postconditions: [] });
+  const half = (member) => ({ member, start: buildStep("start", member, "runs"), afterStart: [reset] });
+  const owe = (node) => ({
+    stopped: [{ clusterId: "fake", node, at: 0, halves: [half(node)], hasFailed: false, isInherited: true }],
+  });
+  const unreachable = { kind: "unreachable", reason: say("ssh/silent"), needsOperator: true };
+
+  it("resets the cluster's setting once, and then owes only the server", async () => {
+    const model = createModel();
+    Object.assign(model.world, { stopped: ["b"], boot: unreachable });
+    const { patchId } = await model.follow(model.approve(["c"], {}, owe("b")));
+    expect([model.sent, model.listOwed(patchId)]).toEqual([["reset a"], ["server b"]]);
+  });
+
+  it("does not hold up later patches once the host has been removed", async () => {
+    const model = createModel();
+    model.bootOf = (node) => (node === "gone" ? unreachable : undefined);
+    const debts = { ...owe("gone"), draining: [{ clusterId: "fake", member: "gone" }] };
+    const run = await model.follow(model.approve(["c"], {}, debts));
+    expect([run.state, model.sent, model.listOwed(run.patchId)]).toEqual(["done", ["reset a", ...listTurn("c")], []]);
   });
 });

@@ -110,6 +110,7 @@ describe("the plan of a rebuild", () => {
         "disabled-event|shop.add_partition",
       ],
       {
+        archiveSlots: [],
         disabledEvents: ["shop.add_partition"],
         replicationRoles: [
           { name: "postgres", isSuperuser: true },

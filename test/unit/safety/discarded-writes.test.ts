@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
+import { countMostRemovals } from "../../../main/engine/redis-replication/stranded-writes";
 import { sharedDirectory } from "../../../main/engine/shared/control/shared-directory";
 import { replayCase } from "../../../tools/record/case";
+import { engines } from "../../../tools/setup/all-engines";
 import { addKeys, findRecovery, openEngine } from "../engine/redis-support";
 
 const unreadable = { kind: "unavailable", reason: { code: "ssh/sudo-refused", facts: {} } };
@@ -43,8 +45,9 @@ describe("starting a Patroni leader that has been replaced", () => {
   const end = "error in WAL record at 0/401BE90: invalid record length at 0/401BEB8: wanted 24, got 0\n";
   const commits =
     "500\nrmgr: Transaction len (rec/tot): 34/ 34, tx: 731, lsn: 0/0401BE90, prev 0/0401BE50, desc: COMMIT";
-  const read = (wal, room = roomy) =>
+  const read = (wal, room = roomy, dataKib = 100_000) =>
     answer(
+      [`${sharedDirectory} .* PG_VERSION`, room && room.replace("size 16384", `size ${dataKib}`)],
       [sharedDirectory, room],
       ["walker", wal],
       ["history$", `${timeline - 1}\t0/4000100\tno recovery target specified`],
@@ -52,11 +55,45 @@ describe("starting a Patroni leader that has been replaced", () => {
     );
   const start = (lookUp, snapshot = crashed) => plan("patroni/restart-patroni", snapshot, old, lookUp);
 
-  it("counts its own commits, and saves their segment first", () => {
+  it("counts its own commits, and saves its data directory first", () => {
     const planned = start(read(files + end + commits));
     expect(planned).toMatchObject({ risk: "R3", titles: ["team/save.pack", "start"], blockers: [] });
     expect(planned.comparisons).toMatchObject([{ member: old, successor: leader.member, count: 500 }]);
-    expect(planned.steps[0].effect.command.argv.at(-1)).toBe(`0000000${timeline - 1}0000000000000004`);
+    expect(planned.steps[0].effect.command.argv).toEqual(expect.arrayContaining(["base", "pg_wal"]));
+  });
+
+  it("saves the WAL from the first segment that is not archived if the data directory does not fit", () => {
+    const name = (number) => `0000000${timeline - 1}000000000000000${number}`;
+    const planned = start(read(files.replace("\n", `${name(2)}.done\n`) + end + commits, roomy, 500_000));
+    expect(planned.steps[0].effect.command.argv.slice(-3)).toEqual([
+      expect.stringMatching(/pg_wal$/),
+      name(3),
+      name(4),
+    ]);
+    expect(planned.codes).toContain("postgresql/warning.saved-form");
+  });
+
+  it("needs no room for files that it has saved before", () => {
+    const planned = start(read(files + end + commits, "size 16384\nplace 1 /var/lib/server\nkept /var/lib/server"));
+    expect([planned.blockers, planned.steps[0].effect.command.argv.at(-1)]).toEqual([[], "pg_wal"]);
+  });
+
+  describe("and reinitializing it, or a replica that followed it", () => {
+    const replica = recorded.members.find(({ memberState }) => memberState.kind === "replica");
+    const moveTo = (value) =>
+      change(recorded, replica.member, { status: { ...replica.status, value: { ...replica.status.value, ...value } } });
+    const left = moveTo({ timeline: timeline - 1 });
+    const reinitialize = (snapshot, wal) => plan("patroni/reinitialize", snapshot, replica.member, read(wal));
+
+    it.each([
+      ["saves its commits", left, files + end + commits, ["team/save.pack", "reinitialize"], [500]],
+      ["saves what cannot be counted", left, null, ["team/save.pack", "reinitialize"], [null]],
+      ["saves nothing if its WAL ends before the fork", left, files + end, ["reinitialize"], [0]],
+      ["saves nothing on the leader's timeline", moveTo({ timeline }), files + end + commits, ["reinitialize"], []],
+    ])("%s", (_name, snapshot, wal, titles, counts) => {
+      const planned = reinitialize(snapshot, wal);
+      expect([planned.titles, planned.comparisons.map(({ count }) => count)]).toEqual([titles, counts]);
+    });
   });
 
   it("only starts it if the leader has every commit", () => {
@@ -64,7 +101,7 @@ describe("starting a Patroni leader that has been replaced", () => {
   });
 
   it("saves all of its WAL if that cannot be counted", () => {
-    const planned = start(read(null));
+    const planned = start(read(null, roomy, 500_000));
     expect(planned).toMatchObject({ risk: "R3", titles: ["team/save.pack", "start"], comparisons: [{ count: null }] });
     expect(planned.steps[0].effect.command.argv.at(-1)).toMatch(/^\?+/);
   });
@@ -73,6 +110,13 @@ describe("starting a Patroni leader that has been replaced", () => {
     const planned = start(read(null, null));
     expect(planned).toMatchObject({ risk: "R3", titles: ["start"] });
     expect(planned.codes).toContain("safety/start.not-saved");
+  });
+
+  it("refuses, instead of saving nothing, if reading the files timed out", () => {
+    const timedOut = { kind: "failed", reason: { code: "ssh/deadline", facts: {} } };
+    const slow = (lookUp) => (node, probe) => (lookUp(node, probe) === unreadable ? timedOut : lookUp(node, probe));
+    expect(start(slow(read(null, null))).blockers).toMatchObject([{ code: "safety/start.read-timed-out" }]);
+    expect(start(slow(read(null)))).toMatchObject({ titles: ["team/save.pack", "start"], blockers: [] });
   });
 
   it("uses the shared directory if the server's disk is full, and refuses if both are", () => {
@@ -210,8 +254,102 @@ describe.each([
     expect(start(data).titles).not.toContain("team/save.pack");
   });
 
+  it.each([
+    [33, [33]],
+    [28, []],
+  ])("takes %i more bytes in its snapshot for a loss unless they may be pings", (bytes, lost) => {
+    const { comparisons } = start(describeSnapshot(earlierOffsetBytes + bytes));
+    expect(comparisons.flatMap(({ unsent }) => unsent?.bytes ?? [])).toEqual(lost);
+  });
+
   it("saves nothing if it was a replica", () => {
     const role = isCluster ? `node ${old.id} ${successor.id}` : "set replicaof 192.0.2.9 6379";
     expect(start(appendOnly, role).titles).not.toContain("team/save.pack");
   });
+});
+
+describe("a former primary", () => {
+  const listCodes = (planned) => planned.effects.map(({ message }) => message.code);
+
+  it("of PostgreSQL is saved just before its rewind, and kept by its rebuild", () => {
+    const asRecorded = buildSnapshot("postgresql", "old-primary-stopped");
+    const stopped = findStopped(asRecorded.servers);
+    const withWal = { ...stopped, walTimeline: { ...stopped.liveness, value: 1 } };
+    const snapshot = { ...asRecorded, servers: asRecorded.servers.map((one) => (one === stopped ? withWal : one)) };
+    const old = stopped.member;
+    const [rewind, rebuild] = ["rewind-to-primary", "rebuild-from-primary"].map((action) =>
+      plan(`postgresql/${action}`, snapshot, old, answer([sharedDirectory, roomy])),
+    );
+    expect(rewind.titles[rewind.titles.indexOf("rewind") - 1]).toBe("team/save.pack");
+    expect(rebuild.titles).not.toContain("team/save.pack");
+    for (const planned of [rewind, rebuild]) expect(listCodes(planned)).toContain("safety/start.may-discard");
+  });
+
+  it("of MySQL is compared before its rebuild, and so is a replica with errant transactions", () => {
+    const snapshot = buildSnapshot("mysql", "errant-transaction");
+    const compared = snapshot.servers.flatMap(
+      ({ member }) => openEngine("mysql").safety.describeOverwrittenWrites(snapshot, member, () => null)?.writes ?? [],
+    );
+    expect(compared).toMatchObject([{ lostCount: 1 }]);
+  });
+});
+
+describe.each([
+  ["redis-replication/rejoin", "replica-astray"],
+  ["redis-sentinel/repoint-replica", "replica-astray"],
+])("%s for a running server", (action, recording) => {
+  const snapshot = buildSnapshot(action.split("/")[0], recording, addKeys);
+  const key = snapshot.data === undefined ? "servers" : "data";
+  const { target } = findRecovery(action)
+    .targets(snapshot)
+    .find(({ blockers }) => blockers.length === 0);
+  const edit = (server, fields) => {
+    const info = { ...server.info.value, replication: { ...server.info.value.replication, ...fields } };
+    const settings = new Map(Object.entries({ dir: "/var/lib/redis", dbfilename: "dump.rdb" }));
+    const setup = { ...server.setup, runningSettings: { ...server.info, value: settings } };
+    return { ...server, setup, info: { ...server.info, value: info }, memberState: { ...server.memberState, info } };
+  };
+  const history = { replicationId: "new", earlierReplicationId: "old", earlierOffsetBytes: 700 };
+  const repoint = (own) => {
+    const servers = snapshot[key].map((one) =>
+      edit(one, one.member === target ? { isLinkUp: false, ...own } : history),
+    );
+    return plan(action, { ...snapshot, [key]: servers, members: servers }, target, answer([sharedDirectory, roomy]));
+  };
+
+  it.each([
+    ["received more from the old master than the new one did", { replicationId: "old", offsetBytes: 701 }],
+    ["has another history", { replicationId: "other", offsetBytes: 1 }],
+  ])("saves a snapshot first if it %s", (_name, own) => {
+    const { titles, risk } = repoint(own);
+    expect([risk, ...titles.slice(0, 3)]).toEqual(["R3", "snapshot", "team/save.pack", "repoint"]);
+  });
+
+  it.each([
+    ["received no more than the new master", { replicationId: "old", offsetBytes: 700 }],
+    ["has followed the new master", { replicationId: "new", offsetBytes: 1e9 }],
+  ])("saves nothing if it %s", (_name, own) => {
+    const { titles, risk } = repoint(own);
+    expect([risk, titles[0]]).toEqual(["R2", "repoint"]);
+  });
+});
+
+it.each([
+  ["cmdstat_set:calls=90,usec=1\r\nexpired_keys:0", 0],
+  ["cmdstat_lpop:calls=3,usec=1\r\ncmdstat_hdel:calls=1,usec=1\r\nexpired_keys:2\r\nevicted_keys:1", 7],
+  ["cmdstat_del:calls=1,usec=1", Infinity],
+  ["cmdstat_flushdb:calls=1,usec=1", Infinity],
+])("bounds the keys that a successor with %j has removed", (statistics, count) => {
+  expect(countMostRemovals(statistics)).toBe(count);
+});
+
+it("every engine that can rewind or rebuild a member says what that would discard", () => {
+  const silent = engines.filter((one) =>
+    one.open(
+      ({ recoveries, safety }) =>
+        recoveries.some(({ traits = [] }) => traits.includes("rewind") || traits.includes("rebuild")) &&
+        safety.describeOverwrittenWrites === undefined,
+    ),
+  );
+  expect(silent).toEqual([]);
 });

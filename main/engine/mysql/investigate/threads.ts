@@ -8,6 +8,7 @@ import { createCause, hasCause } from "../../shared/investigate/causes";
 import type { Link } from "../../shared/investigate/check-link";
 import { checkTlsLink } from "../../shared/investigate/check-tls";
 import { listLinksOfServer, type ReplicationLink } from "../lag";
+import { isLinkTestHarmful } from "../refused-logins";
 import { isCoordinatorError, removeStatement, type ReplicationError } from "../readings/channels";
 import { createSqlProbe } from "../readings/sql-probe";
 import { buildChangeSourceStatement, buildReplicaStatement, isMysqlFrom, type SourceOptions } from "../recovery/sql";
@@ -164,7 +165,11 @@ export function listSubjectLinks({
   );
 }
 
-export function toTestedLink({ replica, channel, source }: ReplicationLink): Link {
+export function listTestedLinks(links: readonly ReplicationLink[]): readonly Link[] {
+  return links.filter((link) => !isLinkTestHarmful(link)).map(toTestedLink);
+}
+
+function toTestedLink({ replica, channel, source }: ReplicationLink): Link {
   const { sourceHost: host, sourcePort: port } = channel;
   return { from: replica.member, host, port, to: source?.member, listenSetting: "bind_address", protocol: "mysql" };
 }

@@ -89,6 +89,8 @@ export interface ServerVariables {
   /** `ON`, `OFF` or `DISABLED`. */
   readonly eventScheduler: string;
   readonly maxConnections: number;
+  /** True with `connection_control`, as a plugin or a component. See `refused-logins.ts`. */
+  readonly delaysRefusedLogins: boolean;
   readonly hasPerformanceSchema: boolean | null;
   readonly tuning: Readonly<Record<string, string>>;
   /** The values of those `comparedVariables` that the server has. */
@@ -142,6 +144,11 @@ group_replication_flow_control_certifier_threshold group_replication_group_seeds
   /\s/,
 );
 
+const loginDelayThresholds = [
+  "connection_control_failed_connections_threshold",
+  "component_connection_control.failed_connections_threshold",
+];
+
 export function buildShowStatement(what: "VARIABLES" | "STATUS", names: readonly string[], prefix = ""): string {
   const listed = names.map((name) => `'${name}'`).join(", ");
   return `SHOW GLOBAL ${what} WHERE Variable_name IN (${listed})${prefix === "" ? "" : ` OR Variable_name LIKE '${prefix}%'`}`;
@@ -152,6 +159,7 @@ export const variablesStatement = buildShowStatement(
   [
     ...variableNames,
     "performance_schema",
+    ...loginDelayThresholds,
     ...tuningVariables,
     ...comparedVariables,
     ...conflictPatterns.flatMap(({ names }) => names),
@@ -233,6 +241,7 @@ export function parseVariables(response: string): ServerVariables {
     isGtidStrict: findFlag("gtid_strict_mode"),
     eventScheduler: values.text("event_scheduler"),
     maxConnections: values.number("max_connections"),
+    delaysRefusedLogins: loginDelayThresholds.some((name) => Number(values.find(name)) > 0),
     hasPerformanceSchema: findFlag("performance_schema"),
     tuning: Object.fromEntries(
       tuningVariables.flatMap((name) => (values.find(name) === null ? [] : [[name, values.text(name)]])),

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
-import type { StrandedLogs } from "../../api/safety";
+import type { WritesCopy } from "../../api/safety";
 import { resolveHostPath } from "../../shared/paths";
 import { defineSaveWritesAction } from "../../shared/plans/save-writes";
 import { createBootOptionsProbe } from "../readings/option-files";
@@ -18,15 +18,15 @@ export const saveLostCommits = defineSaveWritesAction<MysqlSnapshot, MysqlServer
       ? []
       : snapshot.servers.filter((one) => one.memberState.kind === "stopped" && hasSource(one) !== true),
   compare: describeStrandedWrites,
-  locateLogs: locateBinaryLogs,
+  listCopies: locateBinaryLogs,
   isStopped: conditions.stopped,
 });
 
 /** Every boot begins a new file, so the list goes back to the last one before which the successor lacks nothing. */
-function locateBinaryLogs(snapshot: MysqlSnapshot, server: MysqlServer, lookUp: PlanLookup): StrandedLogs | null {
+function locateBinaryLogs(snapshot: MysqlSnapshot, server: MysqlServer, lookUp: PlanLookup): readonly WritesCopy[] {
   const { node, storedLogs, memberConfig } = server;
   const [successor, directory] = [findSolePrimary(snapshot), findLogDirectory(server, lookUp)];
-  if (successor === null || directory === null || storedLogs.kind !== "value") return null;
+  if (successor === null || directory === null || storedLogs.kind !== "value") return [];
   const account = getDataAccount(memberConfig.settings);
   const files = storedLogs.value.files.map(({ file }) => file);
   const headers = files.map((file) => {
@@ -37,9 +37,10 @@ function locateBinaryLogs(snapshot: MysqlSnapshot, server: MysqlServer, lookUp: 
     (one) => one?.kind === "value" && one.value !== null && findExtraGtids(one.value, getHeldGtids(successor)) === "",
   );
   const dataDirectory = findHostPath(memberConfig.settings, memberConfig.settings.dataDirectory) ?? directory;
-  const place = { account, directory, dataDirectory };
-  if (firstAt >= 0) return { ...place, files: files.slice(firstAt) };
-  return { ...place, files, doubt: createMessage("mysql/warning.saved-from", { file: files[0] ?? "" }) };
+  const form = createMessage("mysql/warning.saved-form", { member: server.member });
+  const place = { account, directory, dataDirectory, form };
+  if (firstAt >= 0) return [{ ...place, files: files.slice(firstAt) }];
+  return [{ ...place, files, doubt: createMessage("mysql/warning.saved-from", { file: files[0] ?? "" }) }];
 }
 
 function findLogDirectory({ node, memberConfig: { settings } }: MysqlServer, lookUp: PlanLookup): string | null {

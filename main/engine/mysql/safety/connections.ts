@@ -27,11 +27,24 @@ import {
   type RunningServer,
 } from "../snapshot";
 import { listClusterConnections } from "./cluster-connections";
+import { delaysRefusedLogins } from "../refused-logins";
 import { checkHandshakeAllowance } from "./host-cache";
 
 const script = loadScript(new URL("./try-connection.sh", import.meta.url));
 
 export function listConnections(
+  snapshot: MysqlSnapshot,
+  occasion: ConnectionOccasion,
+  lookUp: PlanLookup,
+): readonly ConnectionNeed[] {
+  const mark = (one: PeerConnection): PeerConnection =>
+    one.protocol === "mysql" && delaysRefusedLogins(findServer(snapshot, one.to), findServer(snapshot, one.from.member))
+      ? { ...one, isTestHarmful: true }
+      : one;
+  return listNeeds(snapshot, occasion, lookUp).map((need) => ({ ...need, connections: need.connections.map(mark) }));
+}
+
+function listNeeds(
   snapshot: MysqlSnapshot,
   occasion: ConnectionOccasion,
   lookUp: PlanLookup,

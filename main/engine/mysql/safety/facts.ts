@@ -5,7 +5,7 @@ import { type MysqlServer, type MysqlSnapshot, findServer } from "../snapshot";
 import { listConnections } from "./connections";
 import { inspectMysqlConfiguration } from "./next-start";
 import { describeStart } from "./start";
-import { describeStrandedWrites } from "./stranded-writes";
+import { describeOverwrittenWrites, describeStrandedWrites } from "./stranded-writes";
 import { listStartChecks } from "./validate-options";
 import { listTakeoverGroups } from "./takeover";
 import { describeOutage } from "./outage";
@@ -14,6 +14,7 @@ import { readWorkInFlight } from "./work-in-flight";
 
 export const mysqlSafety: EngineSafetyFacts<MysqlSnapshot> = {
   describeStrandedWrites,
+  describeOverwrittenWrites,
   listTakeoverGroups: rankTakeoverGroups(listTakeoverGroups),
   listConnections,
   readWorkInFlight,

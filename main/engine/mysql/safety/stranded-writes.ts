@@ -2,8 +2,9 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { PlanLookup } from "../../api/recovery";
 import { createBootOptionsProbe } from "../readings/option-files";
-import type { FailedComparison, StrandedWrites } from "../../api/safety";
+import type { DiscardedWrites, FailedComparison, StrandedWrites } from "../../api/safety";
 import { countExtraTransactions, findExtraGtids, findKnownGtids, getHeldGtids, hasSource } from "../recovery/history";
+import { findErrantGtids } from "../divergence";
 import { filterGtidsByServer } from "../gtid";
 import { scannedLogBytes } from "../recovery/stored-logs";
 import {
@@ -53,6 +54,33 @@ export function describeStrandedWrites(
     doubts: isEndRead ? [] : [createMessage("mysql/log-end-unread", { member })],
     crashDoubt: findDurabilityDoubt(server, successor, lookUp),
     command,
+  };
+}
+
+/** A rebuild sets the old data aside, so no copy is needed. */
+export function describeOverwrittenWrites(
+  snapshot: MysqlSnapshot,
+  member: string,
+  lookUp: PlanLookup,
+): DiscardedWrites | null {
+  const writes = describeStrandedWrites(snapshot, member, lookUp) ?? countErrantTransactions(snapshot, member);
+  return writes && { writes, copies: [], isOutOfService: createMessage("mysql/holds.stopped", { member }) };
+}
+
+/** Returns null if the replica is not known to have any. Writes that bypass its binary log leave no GTID. */
+function countErrantTransactions(snapshot: MysqlSnapshot, member: string): StrandedWrites | null {
+  const [server, primary] = [findServer(snapshot, member), findSolePrimary(snapshot)];
+  if (server === null || primary === null) return null;
+  const errant = findErrantGtids(snapshot, server, primary);
+  if (errant === "") return null;
+  // MariaDB's sequence numbers show that a replica has written, but not how often.
+  const isExact = primary.memberState.state.flavor === "mysql";
+  return {
+    successor: primary.member,
+    lostCount: isExact ? countExtraTransactions(errant, "") : 1,
+    unit: "transactions",
+    doubts: isExact ? [] : [createMessage("mysql/log-mixed", { member, gtids: errant })],
+    crashDoubt: null,
   };
 }
 

@@ -171,6 +171,7 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
     effect: buildRestRequest(memberConfig, "POST", "/reinitialize", body),
     joins: { member, source: leader.member },
     disconnects: member,
+    overwrites: { member },
     changes: true,
     deadlineMs: reinitializeTimeoutMs,
     preconditions: [conditions.leads(leader.member), conditions.takesNoWrites(member)],

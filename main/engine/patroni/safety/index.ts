@@ -6,7 +6,7 @@ import { listConnections } from "./connections";
 import { describeStart, listStartChecks } from "./start";
 import { describeTakeoverGroup } from "./takeover";
 import { describeOutage, describeRivalry } from "./leader-key";
-import { describeDiscardedWrites, describeStrandedWrites } from "./own-commits";
+import { describeDiscardedWrites, describeOverwrittenWrites, describeStrandedWrites } from "./own-commits";
 import { readWorkInFlight } from "./work-in-flight";
 
 export const patroniSafety: EngineSafetyFacts<PatroniSnapshot> = {
@@ -18,6 +18,7 @@ export const patroniSafety: EngineSafetyFacts<PatroniSnapshot> = {
   describeStart,
   describeStrandedWrites,
   describeDiscardedWrites,
+  describeOverwrittenWrites,
   listStartChecks,
 };
 

@@ -8,7 +8,8 @@ import { parseServiceControl } from "../../shared/control/service-control";
 import {
   countCommitsAfter,
   describeUnknownFork,
-  locateSegmentsAfter,
+  listCopiesAfter,
+  listWalCopies,
   type Fork,
 } from "../../shared/postgresql-server/wal/after-fork";
 import { judgeDurability } from "../../shared/postgresql-server/wal/durability";
@@ -30,8 +31,32 @@ export function describeDiscardedWrites(
   if (target?.memberState.kind !== "stopped" && target?.memberState.kind !== "hung") return null;
   const found = compareWithCluster(snapshot, target, lookUp);
   if (found === null) return null;
-  const isStopped = createMessage("patroni/holds.stopped", { member });
-  return { ...found, isStopped, savedForm: createMessage("patroni/warning.saved-form", { member }) };
+  return { ...found, isOutOfService: createMessage("patroni/holds.stopped", { member }) };
+}
+
+/** A member that is reinitialized may be a demoted leader, or a replica that followed the old leader beyond the fork. */
+export function describeOverwrittenWrites(
+  snapshot: PatroniSnapshot,
+  member: string,
+  lookUp: PlanLookup,
+): DiscardedWrites | null {
+  const target = findMember(snapshot, member);
+  const successor = target && findSuccessor(snapshot, target);
+  if (target === null || successor === null || !mayHaveDiverged(target, successor)) return null;
+  const isOutOfService = createMessage("patroni/holds.takes-no-writes", { member });
+  return { ...compareWithSuccessor(target, successor, lookUp), isOutOfService };
+}
+
+/** A cluster that is still on its first timeline has never changed its leader. */
+function mayHaveDiverged(target: PatroniMember, successor: PatroniMember): boolean {
+  const { dataFiles, memberState } = target;
+  if (dataFiles.kind === "value" && dataFiles.value.kind !== "present") return false;
+  const timeline = findTimeline(target);
+  if (timeline === null) return findTimeline(successor) !== 1;
+  const isStandby =
+    memberState.kind === "replica" ||
+    (dataFiles.kind === "value" && "isStandby" in dataFiles.value && dataFiles.value.isStandby);
+  return !isStandby || timeline !== findTimeline(successor);
 }
 
 export function describeStrandedWrites(
@@ -43,7 +68,7 @@ export function describeStrandedWrites(
   return found === null || found.mayStillLead === true ? null : found.writes;
 }
 
-type OwnCommits = Pick<DiscardedWrites, "writes" | "logs" | "mayStillLead">;
+type OwnCommits = Pick<DiscardedWrites, "writes" | "copies" | "mayStillLead">;
 
 function compareWithCluster(snapshot: PatroniSnapshot, target: PatroniMember, lookUp: PlanLookup): OwnCommits | null {
   const { dataFiles, takesWrites } = target;
@@ -54,7 +79,7 @@ function compareWithCluster(snapshot: PatroniSnapshot, target: PatroniMember, lo
   if (dataFiles.kind !== "value")
     return successor === null || findTimeline(successor) === 1
       ? null
-      : { writes: { problem: dataFiles.reason }, logs: null };
+      : { writes: { problem: dataFiles.reason }, copies: [] };
   if (dataFiles.value.kind !== "present" || dataFiles.value.timeline === null) return null;
   const { isStandby, timeline } = dataFiles.value;
   if (successor === null) return isStandby ? null : compareWithReplicas(snapshot, target, lookUp);
@@ -79,10 +104,10 @@ function findTimeline({ status, dataFiles }: PatroniMember): number | null {
   return (status.kind === "value" ? status.value.timeline : null) ?? stored;
 }
 
-/** Its WAL still grows, so it cannot be counted, and all of it is saved. */
+/** Its WAL still grows, so it cannot be counted, and the plan saves it after it has been killed. */
 function describeSecondPrimary(target: PatroniMember, lookUp: PlanLookup): OwnCommits {
   const problem = createMessage("patroni/compare.still-runs", { member: target.member });
-  return { writes: { problem }, logs: locateSegmentsAfter(locateWal(target, lookUp), null, lookUp) };
+  return { writes: { problem }, copies: listCopiesAfter(locateWal(target, lookUp), null, lookUp) };
 }
 
 function compareWithSuccessor(target: PatroniMember, successor: PatroniMember, lookUp: PlanLookup): OwnCommits {
@@ -94,7 +119,7 @@ function compareWithSuccessor(target: PatroniMember, successor: PatroniMember, l
     fork === null
       ? describeUnknownFork(target.member, successor.member)
       : countCommitsAfter(wal, fork, judgeDurability(target.member, parameters, parameters), lookUp);
-  return { writes, logs: locateSegmentsAfter(wal, fork, lookUp) };
+  return { writes, copies: listCopiesAfter(wal, fork, lookUp) };
 }
 
 /** Until the leader key expires, it is open whether the member leads again or the most advanced replica does. */
@@ -108,7 +133,8 @@ function compareWithReplicas(snapshot: PatroniSnapshot, target: PatroniMember, l
     .toSorted((one, other) => other.atBytes - one.atBytes);
   if (best === undefined) return null;
   const wal = locateWal(target, lookUp);
-  const found = { writes: countCommitsAfter(wal, best, null, lookUp), logs: locateSegmentsAfter(wal, best, lookUp) };
+  // Copying the data directory would outlast the leader key, and so cause the loss.
+  const found = { writes: countCommitsAfter(wal, best, null, lookUp), copies: listWalCopies(wal, best, lookUp) };
   return hasCommits(found) ? { ...found, mayStillLead: true } : null;
 }
 

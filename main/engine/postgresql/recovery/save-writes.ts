@@ -1,7 +1,5 @@
 import { defineSaveWritesAction } from "../../shared/plans/save-writes";
-import { locateSegmentsAfter } from "../../shared/postgresql-server/wal/after-fork";
-import { locateWal } from "../history/stored-wal";
-import { describeStrandedWrites, findFork } from "../safety/stranded-writes";
+import { describeStrandedWrites, listCopies } from "../safety/stranded-writes";
 import {
   findSolePrimary,
   hasStandbySignalFile,
@@ -17,9 +15,6 @@ export const saveLostCommits = defineSaveWritesAction<PostgresClusterSnapshot, P
       ? []
       : snapshot.servers.filter((one) => one.memberState.kind === "stopped" && !hasStandbySignalFile(one)),
   compare: describeStrandedWrites,
-  locateLogs: (snapshot, server, lookUp) => {
-    const [wal, primary] = [locateWal(server), findSolePrimary(snapshot)];
-    return wal && primary && locateSegmentsAfter(wal, findFork(server, primary), lookUp);
-  },
+  listCopies,
   isStopped: conditions.stopped,
 });

@@ -4,7 +4,7 @@ import { listSuccessors } from "../../shared/safety/takeover";
 import type { PostgresClusterSnapshot } from "../snapshot";
 import { listConnections } from "./connections";
 import { describeStart, listStartChecks } from "./start";
-import { describeStrandedWrites } from "./stranded-writes";
+import { describeOverwrittenWrites, describeStrandedWrites } from "./stranded-writes";
 import { describeTakeoverGroup } from "./takeover";
 import { describeOutage } from "./outage";
 import { describeRivalry } from "./rivals";
@@ -19,6 +19,7 @@ export const postgresqlSafety: EngineSafetyFacts<PostgresClusterSnapshot> = {
   describeStart,
   listStartChecks,
   describeStrandedWrites,
+  describeOverwrittenWrites,
 };
 
 export function listSuccessorNames(snapshot: PostgresClusterSnapshot): readonly string[] {

@@ -2,13 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { getMetricNumber } from "../../shared/views/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
-import {
-  isServerDown,
-  joinMemberNames,
-  getReplicationInfo,
-  getServerInfo,
-  getReplicaState,
-} from "../../shared/redis-server/server";
+import { isServerDown, joinMemberNames, getReplicationInfo, getReplicaState } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
 import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
@@ -94,7 +88,6 @@ export const {
       ? null
       : createMessage("redis-replication/role-not-saved", { member });
   },
-  savedSince: checkSavedSince,
   noLiveSource: (now) => checkNoLiveSource(now),
   mostAdvanced: (now, { member }: MemberConditionParams) =>
     listReplicas(now).some((replica) => replica.member === member)
@@ -121,17 +114,6 @@ function checkNoSentinel({ servers }: Snapshot): Message | null {
     if (sentinelCount.value > 0) return createMessage("redis-replication/sentinel-manages", { member });
   }
   return null;
-}
-
-/** A start also sets the time of the last save, so the process must be the same. */
-function checkSavedSince(
-  now: Snapshot,
-  { member, runId, sinceMs }: MemberConditionParams & { readonly runId: string; readonly sinceMs: number },
-): Message | null {
-  const server = findServer(now, member);
-  const info = server && getServerInfo(server);
-  const isSaved = info?.runId === runId && (info.persistence?.lastSavedAt ?? 0) > sinceMs;
-  return isSaved ? null : createMessage("redis-replication/no-new-snapshot", { member });
 }
 
 function checkAcceptsWrites(now: Snapshot, member: string): Message | null {

@@ -8,7 +8,8 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
 } from "../../shared/process/member-process";
-import { getServerInfo, getReplicationInfo, getReplicaState } from "../../shared/redis-server/server";
+import { getServerInfo, getReplicaState } from "../../shared/redis-server/server";
+import { hasReceivedAllOf } from "../../shared/redis-server/stream-history";
 import { findContainer, buildContainerRuntimeCommand } from "../../shared/control/container";
 import { getRedisServiceControl } from "../../shared/redis-server/settings";
 import { findProvenSuccessor } from "../../shared/safety/split-brain";
@@ -159,13 +160,16 @@ export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, Rep
     const keys = getServerInfo(server)?.keyCount ?? 0;
     const masterKeys = getServerInfo(master)?.keyCount ?? 0;
     const params = { member: server.member, master: master.member, keys, masterKeys };
-    const mayHaveOwnWrites = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
+    // Even an empty former master may hold a write, namely the deletion of its keys.
+    const mayHaveOwnWrites = (isFenced(server) || keys > 0) && !hasReceivedAllOf(master, server);
+    const { steps = [], ...rest } = planRepointAndSaveConfig(server, master);
+    const overwrites = { member: server.member };
     return mergePartialRecoveryPlans(
       stateEffect(
         mayHaveOwnWrites ? "possible-loss" : "interruption",
         createMessage("redis-replication/warning.resync", params),
       ),
-      planRepointAndSaveConfig(server, master),
+      { ...rest, steps: steps.map((step, at) => (at === 0 ? { ...step, overwrites } : step)) },
       {
         assumptions,
         warnings: describeRestartPolicy(server),
@@ -191,14 +195,6 @@ function describeRestartPolicy(server: ReplicationServer): readonly Warning[] {
       command,
     }),
   ];
-}
-
-/** Returns true if the replica's replication ID matches the master's current or previous ID. */
-function isMasterDescendant(replica: ReplicationServer, master: ReplicationServer): boolean {
-  const own = getReplicationInfo(replica);
-  const current = getReplicationInfo(master);
-  if (own === null || current === null) return false;
-  return [current.replicationId, current.earlierReplicationId].includes(own.replicationId);
 }
 
 function listRejoinBlockers(

@@ -51,15 +51,14 @@ export const repointReplicaAction = defineMemberAction<SentinelSnapshot, RedisDa
     const before = getReplicationSource(replica);
     const { advertisedMaster } = snapshot;
     if (master === null || before === null || advertisedMaster === null) return {};
+    const repoint = buildReplicaOfStep(replica, master, advertisedMaster.address, [
+      conditions.soleMaster(master.member),
+      conditions.agree(master.member),
+      conditions.calm(),
+      conditions.serving(target),
+    ]);
     return {
-      steps: [
-        buildReplicaOfStep(replica, master, advertisedMaster.address, [
-          conditions.soleMaster(master.member),
-          conditions.agree(master.member),
-          conditions.calm(),
-          conditions.serving(target),
-        ]),
-      ],
+      steps: [{ ...repoint, overwrites: { member: target } }],
       warnings: [
         createWarning("redis-sentinel/warning.whole-copy", ["data-lost unchecked"], {
           member: target,

@@ -1,6 +1,7 @@
 import type { PlanLookup } from "../../api/recovery";
 import type { DiscardedWrites, EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safety";
 import { type StartRole, describeRedisStart } from "../../shared/redis-server/next-start/start-facts";
+import { describeResyncedWrites } from "../../shared/redis-server/resync";
 import { describeOwnWrites } from "../../shared/redis-server/next-start/own-writes";
 import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { findSavedRole, createReplicaRoleCheck } from "../../shared/redis-server/next-start/saved-role";
@@ -49,6 +50,10 @@ export const sentinelSafety: EngineSafetyFacts<SentinelSnapshot> = {
     return describeRedisStart("redis-sentinel", server, predictStartRole(snapshot, server, lookUp), lookUp);
   },
   describeDiscardedWrites,
+  describeOverwrittenWrites: (snapshot, member) => {
+    const [server, master] = [findSentinelMember(snapshot, member), findSoleMaster(snapshot)];
+    return server?.kind === "data" && master !== null ? describeResyncedWrites("redis-sentinel", server, master) : null;
+  },
   listStartChecks: (snapshot, member) => {
     const server = findSentinelMember(snapshot, member);
     const master = findSoleMaster(snapshot);

@@ -24,7 +24,7 @@ export interface MemberClientRoutingStatus {
   readonly serverHost: string;
   readonly serverPort: number;
   /** The server's identity and role, read over a direct connection; null if it did not respond. */
-  readonly server: { readonly instanceId: string; readonly isLeader: boolean } | null;
+  readonly server: { readonly instanceId: string; readonly isLeader: boolean; readonly isTestHarmful?: true } | null;
   /**
    * The configured client address and the identity of the server that responded there; null if no client address is
    * set.

@@ -180,6 +180,7 @@ function listServerEndpoints<F extends SettingFields, P extends Probes>(
       isForMembers: false,
       isSole: one === leader,
       isTestLogged: adapter.isTestLogged?.(getOwnSettings<F>(one)) === true,
+      ...(one.server?.isTestHarmful && { isTestHarmful: true }),
     }));
 }
 

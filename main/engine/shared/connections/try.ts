@@ -63,7 +63,8 @@ function tryConnection(connection: PeerConnection, lookUp: PlanLookup): Connecti
 }
 
 function tryPort(connection: PeerConnection, lookUp: PlanLookup): ConnectionResult | null {
-  const { from, address, protocol, isIndirect, mayBeClosed } = connection;
+  const { from, address, protocol, isIndirect, mayBeClosed, isTestHarmful } = connection;
+  if (isTestHarmful) return { kind: "untried", cause: createMessage("connections/untried.harmful") };
   const targets = [{ host: address.host, port: address.port }];
   const ask = { kind: "connect", targets, ...(protocol && { protocol }) } as const;
   const reading = lookUp(from.node, { ask, parse: parseConnectionOutcomes });

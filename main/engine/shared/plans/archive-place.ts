@@ -5,15 +5,20 @@ import { ParseError } from "../../../probe/probe";
 import { loadScript } from "../../../ssh/script";
 import { sharedDirectory } from "../control/shared-directory";
 import type { PlanLookup } from "../../api/recovery";
-import type { StrandedLogs } from "../../api/safety";
+import type { WritesCopy } from "../../api/safety";
 
-const script = loadScript(new URL("./archive-places.sh", import.meta.url));
+export const earlierArchiveFunctions = loadScript(new URL("./earlier-archive.sh", import.meta.url));
+const script = `${earlierArchiveFunctions}\n${loadScript(new URL("./archive-places.sh", import.meta.url))}`;
+/** Measuring a data directory takes as long as listing it. */
+const measureDeadlineMs = 60_000;
 
 interface Place {
   readonly path: string;
   readonly freeBytes: number;
   /** Set if root has to create it first. */
   readonly isMissing: boolean;
+  /** Set if it has an archive of the same files already. */
+  readonly hasArchive: boolean;
 }
 
 interface Room {
@@ -22,23 +27,38 @@ interface Room {
 }
 
 export type ArchivePlace =
-  | ({ readonly kind: "found" } & Place)
+  | ({ readonly kind: "found"; readonly copy: WritesCopy } & Place)
   | { readonly kind: "unreadable" | "full"; readonly reason: Message };
 
-export function findArchivePlace(
-  { member, node }: { readonly member: string; readonly node: string },
-  { account, dataDirectory = "", directory, files }: StrandedLogs,
-  lookUp: PlanLookup,
-  unwrittenBytes = 0,
-): ArchivePlace {
+interface Server {
+  readonly member: string;
+  readonly node: string;
+}
+
+/** Chooses the first of the copies for which the host has room. Otherwise the last, which is the smallest, gives the reason. */
+export function findArchivePlace(server: Server, copies: readonly WritesCopy[], lookUp: PlanLookup): ArchivePlace {
+  const places = copies.map((copy) => findPlaceFor(server, copy, lookUp));
+  return places.find(({ kind }) => kind === "found") ?? places.at(-1) ?? describeUnlocated(server);
+}
+
+function describeUnlocated({ member }: Server): ArchivePlace {
+  return { kind: "unreadable", reason: createMessage("team/save.no-logs", { member }) };
+}
+
+function findPlaceFor(server: Server, copy: WritesCopy, lookUp: PlanLookup): ArchivePlace {
+  const { member, node } = server;
+  const { account, dataDirectory = "", directory, unwritten } = copy;
+  const files = unwritten === undefined ? copy.files : [];
   const argv = ["/bin/sh", "-c", script, "sh", sharedDirectory, dataDirectory, directory, ...files] as const;
-  const room = lookUp(node, { ask: { kind: "run", command: { argv, runAs: account } }, parse: parseRoom });
-  if (room === null) return { kind: "unreadable", reason: createMessage("team/save.no-logs", { member }) };
+  const ask = { kind: "run", command: { argv, runAs: account } } as const;
+  const room = lookUp(node, { ask, parse: parseRoom, deadlineMs: measureDeadlineMs });
+  if (room === null) return describeUnlocated(server);
   if (room.kind !== "value") return { kind: "unreadable", reason: room.reason };
+  const { sizeBytes, places } = room.value;
   // The disk may be a server's, so the archive leaves at least as much free as it could take.
-  const neededBytes = 2 * (room.value.sizeBytes + unwrittenBytes);
-  const place = room.value.places.find(({ freeBytes }) => freeBytes >= neededBytes);
-  if (place !== undefined) return { kind: "found", ...place };
+  const neededBytes = 2 * (unwritten?.sizeBytes ?? sizeBytes);
+  const place = places.find(({ hasArchive }) => hasArchive) ?? places.find(({ freeBytes }) => freeBytes >= neededBytes);
+  if (place !== undefined) return { kind: "found", copy, ...place };
   const reason = createMessage("team/save.no-room", { member, node, neededBytes, place: sharedDirectory, directory });
   return { kind: "full", reason };
 }
@@ -48,6 +68,7 @@ export function findArchivePlace(
  * ```
  * size 16384
  * place 8123456 /var/lib/postgresql
+ * kept /var/lib/postgresql
  * parent 8123456 /var/lib
  * ```
  */
@@ -58,6 +79,7 @@ function parseRoom(text: string): Room {
     path: kind === "place" ? path : sharedDirectory,
     freeBytes: Number(free) * 1024,
     isMissing: kind === "parent",
+    hasArchive: text.split("\n").includes(`kept ${path}`),
   }));
   return { sizeBytes: Number(size) * 1024, places };
 }

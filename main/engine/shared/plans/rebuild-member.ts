@@ -1,6 +1,6 @@
 import { createWarning } from "../../../../contract/model/warning";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
-import type { LeaderOrder } from "../../api/rebuild";
+import type { RebuildOrder } from "../../api/rebuild";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { findContainer } from "../control/container";
 import { parseServiceControl } from "../control/service-control";
@@ -13,6 +13,8 @@ export function listContainerBlockers({ member, memberConfig }: MemberWithProces
 }
 
 /** PostgreSQL leaves its slots out of every backup, so not even their names are known. */
-export function warnOfLostSlots({ leader: member }: LeaderOrder): PartialRecoveryPlan {
-  return { warnings: [createWarning("safety/total-loss.slots", [], { member })] };
+export function warnOfLostSlots({ leader: member, restored }: RebuildOrder): PartialRecoveryPlan {
+  const slots = restored.archiveSlots.join(", ");
+  const code = slots === "" ? "safety/total-loss.slots" : "safety/total-loss.other-slots";
+  return { warnings: [createWarning(code, [], { member, slots })] };
 }

@@ -1,15 +1,18 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { strandedWritesCode } from "../../../../contract/logic/findings";
 import { writesSavedCode } from "../../../../contract/logic/saved-writes";
-import { createWarning, toWarnings } from "../../../../contract/model/warning";
+import { toWarnings } from "../../../../contract/model/warning";
 import { loadScript } from "../../../ssh/script";
 import { createSharedDirectoryArgs } from "../control/shared-directory";
+import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Condition, PlanLookup, RecoveryAction, Step, StepResult } from "../../api/recovery";
-import type { FailedComparison, StrandedLogs, StrandedWrites } from "../../api/safety";
-import { type ArchivePlace, findArchivePlace } from "./archive-place";
+import type { FailedComparison, StrandedWrites, WritesCopy } from "../../api/safety";
+import { type ArchivePlace, earlierArchiveFunctions, findArchivePlace } from "./archive-place";
 import { defineMemberAction } from "./member-action";
 
-const script = loadScript(new URL("./save-writes.sh", import.meta.url));
+const script = `${earlierArchiveFunctions}\n${loadScript(new URL("./save-writes.sh", import.meta.url))}`;
+/** The files may be a whole data directory. */
+const saveDeadlineMs = 12 * 60 * 60_000;
 
 interface ReplacedPrimary {
   readonly member: string;
@@ -21,7 +24,7 @@ interface SaveWritesEngine<S, M> {
   /** Lists the stopped servers that were primaries and have a successor. */
   readonly listReplaced: (snapshot: S) => readonly M[];
   readonly compare: (snapshot: S, member: string, lookUp: PlanLookup) => StrandedWrites | FailedComparison | null;
-  readonly locateLogs: (snapshot: S, server: M, lookUp: PlanLookup) => StrandedLogs | null;
+  readonly listCopies: (snapshot: S, server: M, lookUp: PlanLookup) => readonly WritesCopy[];
   readonly isStopped: (member: string) => Condition;
 }
 
@@ -43,28 +46,24 @@ export function defineSaveWritesAction<S, M extends ReplacedPrimary>(
       if (writes !== null && "problem" in writes) return { blockers: [writes.problem] };
       if (writes?.lostCount === 0)
         return { blockers: [createMessage("team/save.nothing", { member }), ...writes.doubts] };
-      const logs = adapter.locateLogs(snapshot, server, lookUp);
-      if (writes === null || logs === null) return { blockers: [createMessage("team/save.no-logs", { member })] };
-      const place = findArchivePlace(server, logs, lookUp);
+      const copies = writes === null ? [] : adapter.listCopies(snapshot, server, lookUp);
+      const place = findArchivePlace(server, copies, lookUp);
       if (place.kind !== "found") return { blockers: [place.reason] };
-      return {
-        steps: buildSaveSteps(server, logs, place, adapter.isStopped(member)),
-        assumptions: [adapter.isStopped(member)],
-        warnings: [
-          createWarning(`${adapter.engine}/warning.saved-form`, [], { member }),
-          ...toWarnings([], ...writes.doubts, logs.doubt ?? null),
-        ],
-      };
+      const isStopped = adapter.isStopped(member);
+      return mergePartialRecoveryPlans(planSave(server, place, isStopped), {
+        assumptions: [isStopped],
+        warnings: toWarnings([], ...(writes?.doubts ?? [])),
+      });
     },
   });
 }
 
-export function buildSaveSteps(
+export function planSave(
   { member, node }: ReplacedPrimary,
-  { account, directory, files }: StrandedLogs,
-  { path, isMissing }: Extract<ArchivePlace, { kind: "found" }>,
+  { copy, path, isMissing }: Extract<ArchivePlace, { kind: "found" }>,
   isOutOfService: Condition,
-): readonly Step[] {
+): PartialRecoveryPlan {
+  const { account, directory, files, form, doubt, unwritten } = copy;
   const save: Step = {
     title: createMessage("team/save.pack", { member, path }),
     node,
@@ -77,7 +76,7 @@ export function buildSaveSteps(
     },
     // No poll shows the archive, so the command tests it before it prints the path.
     changes: false,
-    deadlineMs: 15 * 60_000,
+    deadlineMs: saveDeadlineMs,
     preconditions: [isOutOfService],
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("team/save.no-undo") },
@@ -87,7 +86,10 @@ export function buildSaveSteps(
     title: createMessage("team/save.create", { path }),
     effect: { kind: "run", command: { argv: createSharedDirectoryArgs, runAs: "root" } },
   };
-  return isMissing ? [create, save] : [save];
+  return {
+    steps: [...(unwritten === undefined ? [] : [unwritten.step]), ...(isMissing ? [create] : []), save],
+    warnings: toWarnings([], form, doubt ?? null),
+  };
 }
 
 /** `saved /var/lib/postgresql/evenkeel-saved.h3Xk2a/lost-commits.tar.gz` */

@@ -21,6 +21,8 @@ export interface RedisConfigFile {
    * them.
    */
   readonly writableFiles: readonly string[];
+  /** The owner of each configuration file whose directory has the same owner, who can thus replace the file. */
+  readonly owners: ReadonlyMap<string, string>;
   /** The names of all directives. */
   readonly directiveNames: readonly string[];
   /** The names of the ACL users that the files define. Null if the ACL file cannot be read. */
@@ -41,6 +43,7 @@ full() { case $(stat -fc "%b $([ "$(id -u)" = 0 ] && echo %f || echo %a)" "$1") 
 scan() {
  [ -f "$1" ] && [ -r "$1" ] && [ "$2" -lt 8 ] || { echo "unreadable $1"; return; }
  real=$(readlink -f "$1"); [ -w "$real" ] && [ -w "$(dirname "$real")" ] && ! full "$real" && echo "writable $1"
+ owner=$(stat -c %U "$real"); [ "$owner" = "$(stat -c %U "$(dirname "$real")")" ] && echo "owner $owner $1"
  awk -v names=" include replicaof slaveof requirepass masterauth primaryauth $names " '{ sub(/\r$/, ""); key = tolower($1) }
   NF > 1 && key ~ /^[a-z0-9_-]+$/ { all = all " " key }
   key == "user" { print "=", "acl-user", $2 }
@@ -96,6 +99,7 @@ export function hideScanDigests(text: string): string {
  * Parses the output of the script that scans a Redis configuration file, such as:
  * ```
  * writable /etc/redis/redis.conf
+ * owner redis /etc/redis/redis.conf
  * set client-login set
  * role /etc/redis/redis.conf
  * set replicaof 10.0.0.1 6379
@@ -121,6 +125,7 @@ export function parseRedisConfigScan(text: string): RedisConfigFile {
     passwordLabels: selectPairs("label"),
     roleFiles: [...new Set(select("role"))],
     writableFiles: select("writable"),
+    owners: new Map(select("owner").map((line) => [line.replace(/^\S+ /, ""), line.replace(/ .*/, "")])),
     dataFiles: parseDataFiles(text),
   };
 }

@@ -19,6 +19,11 @@ export function couldLoseDataOnRestart(server: RedisServer): boolean {
   return lastInfo?.persistence?.usesAppendOnlyFile !== true;
 }
 
+interface LastSave extends MemberConditionParams {
+  readonly runId: string;
+  readonly sinceMs: number;
+}
+
 /** Creates the condition checks that apply to any data server or sentinel. */
 export function createRedisServerChecks<S>(
   engine: RedisEngine,
@@ -40,6 +45,13 @@ export function createRedisServerChecks<S>(
     scriptRuns: (now: S, { member }: MemberConditionParams): Message | null => {
       const server = findServer(now, member);
       return server !== null && findBusyReply(server) !== null ? null : createMessage(`${engine}/no-script-runs`);
+    },
+    /** A start also sets the time of the last save, so the process must be the same. */
+    savedSince: (now: S, { member, runId, sinceMs }: LastSave): Message | null => {
+      const server = findServer(now, member);
+      const info = server && getServerInfo(server);
+      const isSaved = info?.runId === runId && (info.persistence?.lastSavedAt ?? 0) > sinceMs;
+      return isSaved ? null : createMessage(`${engine}/no-new-snapshot`, { member });
     },
     /** Passes if the old master is stopped or has become a replica. */
     replaced: (now: S, { member }: MemberConditionParams): Message | null => {

@@ -18,7 +18,7 @@ import { reuseSurveyedReadings } from "../connections/survey";
 import { assessLockFence, listLockReplacementBlockers } from "./leader-lock";
 import { listReplacementBlockers } from "./leader-replacement";
 import { assessFence, findProvenSuccessor } from "./split-brain";
-import { protectDiscardedWrites } from "../start/discarded-writes";
+import { protectDiscardedWrites, protectOverwrittenWrites } from "../start/discarded-writes";
 import { assessStart } from "../start/rules";
 import { assessElection, assessPromotion, listSuccessors, listTakeoverObstacles, mayMissSuccessor } from "./takeover";
 import { warnOfEndedWork } from "./work-in-flight";
@@ -63,9 +63,10 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
         lookUp === undefined || recovery.ordersStarts ? {} : assessPlannedConnections(facts, snapshot, changes, lookUp),
       );
       const assessed = found.some(mayLoseData) ? requireOperator(merged) : merged;
-      // Only a plan can read a stopped server's files. One that replaces them says so itself.
-      if (lookUp === undefined || recovery.preparesMembers) return assessed;
-      return protectDiscardedWrites(facts, snapshot, assessed, lookUp);
+      // Only a plan can read a server's files.
+      if (lookUp === undefined) return assessed;
+      const saved = protectOverwrittenWrites(facts, snapshot, assessed, lookUp);
+      return recovery.preparesMembers ? saved : protectDiscardedWrites(facts, snapshot, saved, lookUp);
     },
     ...(planDeferredFence && {
       planDeferredFence: (snapshot, member, promoted, lookUp) => {

@@ -372,6 +372,7 @@ function buildInstallStep(
       kind: "run",
       command: buildProgramCommand(settings, "stopped", installCopyScript, [settings.dataDirectory, ...logs]),
     },
+    overwrites: { member, keepsOldData: true },
     changes: true,
     deadlineMs: 10 * 60_000,
     preconditions: [...preconditions, conditions.stopped(member), conditions.copyComplete(member)],

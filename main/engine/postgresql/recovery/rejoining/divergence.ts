@@ -88,19 +88,29 @@ export function listDivergenceWarnings(
   lookUp?: PlanLookup,
 ): readonly Warning[] {
   const primary = findSolePrimary(snapshot);
-  if (primary === null) return [];
-  const { timeline, writeBytes } = primary.memberState.state;
-  const isStandbyOnTimeline = hasStandbySignalFile(server) && findTimeline(server) === timeline;
-  // A primary that was restored from a disk snapshot keeps its timeline, and can be behind its standbys.
-  if (isStandbyOnTimeline && !hasAppliedWalBeyond(server, writeBytes ?? 0)) return [];
-  const fork = findFork(snapshot, server);
-  if (fork !== null && isWalKnownToEndBy(server, fork.endBytes, lookUp)) return [];
+  if (primary === null || isWalPartOfPrimary(snapshot, server, lookUp)) return [];
   return [
     createWarning("postgresql/warning.may-have-diverged", ["replication-stops unchecked"], {
       member: server.member,
       primary: primary.member,
     }),
   ];
+}
+
+/** Returns true only if the primary is known to have all of the server's WAL. */
+export function isWalPartOfPrimary(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+  lookUp?: PlanLookup,
+): boolean {
+  const primary = findSolePrimary(snapshot);
+  if (primary === null || findForeignTimeline(primary, server) !== null) return false;
+  const { timeline, writeBytes } = primary.memberState.state;
+  const isStandbyOnTimeline = hasStandbySignalFile(server) && findTimeline(server) === timeline;
+  // A primary that was restored from a disk snapshot keeps its timeline, and can be behind its standbys.
+  if (isStandbyOnTimeline && !hasAppliedWalBeyond(server, writeBytes ?? 0)) return true;
+  const fork = findFork(snapshot, server);
+  return fork !== null && isWalKnownToEndBy(server, fork.endBytes, lookUp);
 }
 
 function isWalKnownToEndBy(server: PostgresServerSnapshot, bytes: number, lookUp?: PlanLookup): boolean {

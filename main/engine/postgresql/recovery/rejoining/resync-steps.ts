@@ -69,7 +69,7 @@ export function buildRewindStep(joinContext: StandbySetupParameters): Step {
     script: buildRewindScript(prepare),
     args: [login.connection, mark, ...(isConfigExternal ? [`--config-file=${configFile}`] : [])],
   });
-  return addPrerequisites(rewind, [requireNoKeptData(target)]);
+  return addPrerequisites({ ...rewind, overwrites: { member: target.member } }, [requireNoKeptData(target)]);
 }
 
 /** pg_rewind deletes whatever the primary lacks, also the old data that a rebuild has kept inside a mount point. */
@@ -92,13 +92,14 @@ const baseBackupScript = [
 export function buildBaseBackupStep(joinContext: StandbySetupParameters): Step {
   const { target, primary, upstream, slot } = joinContext;
   const mark = buildResyncCompletedMarker("copied", target, primary, upstream.connection, slot);
-  return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
+  const copy = buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
     deadlineMs: baseBackupTimeoutMs,
     mark,
     essence: `pg_basebackup -D ${target.memberConfig.settings.dataDirectory} -d <${primary.member}> -X stream`,
     script: baseBackupScript,
     args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
   });
+  return { ...copy, overwrites: { member: target.member, keepsOldData: true } };
 }
 
 interface ResyncCommand {

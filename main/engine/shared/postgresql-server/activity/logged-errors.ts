@@ -1,40 +1,13 @@
 // Names the errors that PostgreSQL has sent to its clients. It counts them only as rollbacks.
 import { groupLogEntries } from "../../../../../contract/logic/log-patterns";
+import { toTextPattern } from "../../../../../contract/logic/text-pattern";
 import type { LogLine } from "../../../../../contract/model/logs";
 import { unnamedError } from "../../../api/activity";
 
-const name = '"[^"]{1,130}"';
-
-/** Any other text may hold a value, as the message of an application's own RAISE does, so only these openings are kept. */
-const knownErrors = [
-  `nextval: reached (?:maximum|minimum) value of sequence ${name}`,
-  `duplicate key value violates unique constraint ${name}`,
-  `(?:insert or update|update or delete) on table ${name} violates foreign key constraint ${name}`,
-  `null value in column ${name}(?: of relation ${name})? violates not-null constraint`,
-  `new row for relation ${name} violates (?:check constraint ${name}|partition constraint)`,
-  `new row violates row-level security policy(?: for table ${name})?`,
-  `conflicting key value violates exclusion constraint ${name}`,
-  `no partition of relation ${name} found for row`,
-  `(?:relation|schema|type|prepared statement) ${name} (?:does not exist|already exists)`,
-  String.raw`column (?:"[a-z_][a-z_\d]*"(?: of relation ${name})?|\w+\.\w+) does not exist`,
-  String.raw`function [\w.]+\([\w ,[\]]*\) does not exist`,
-  String.raw`permission denied for (?:materialized )?\w+ \S+`,
-  "cannot execute [A-Za-z ()]+ (?:in a read-only transaction|during recovery)",
-  `cannot (?:update|delete from) table ${name} because it does not have a replica identity`,
-  "canceling statement due to (?:statement timeout|lock timeout|user request|conflict with recovery)",
-  "terminating connection due to (?:idle-in-transaction timeout|transaction timeout|conflict with recovery)",
-  "could not serialize access due to (?:concurrent (?:update|delete)|read/write dependencies)",
-  `could not obtain lock on (?:row in )?relation ${name}`,
-  "could not (?:extend file|write to file|open file|access file|read block|resize shared memory segment)",
-  "(?:smallint|integer|bigint) out of range|numeric field overflow|division by zero",
-  String.raw`value too long for type [a-z ]+\(\d+\)`,
-  String.raw`invalid input (?:syntax|value) for (?:type |enum )?\w+|invalid byte sequence for encoding`,
-  "row is too big",
-  "cached plan must not change result type",
-  "deadlock detected|out of (?:shared )?memory|stack depth limit exceeded|syntax error|operator does not exist",
-  'temporary file size exceeds "?temp_file_limit"?|database is not accepting commands|invalid page in block',
-];
-const knownErrorPattern = new RegExp(`^(?:${knownErrors.join("|")})`);
+/** The other messages of this level refuse a login, or end a session at a shutdown. */
+const failedRequestPattern =
+  /^(?:terminating connection due to (?:conflict|(?:idle-in-)?transaction timeout)|out of (?:shared )?memory|permission denied|could not open file)/;
+const maxNameLength = 300;
 
 /** The first label counts, because a logged statement can contain another. */
 const entryPattern = /(?:^|[^\p{L}])(\p{Lu}{3,}|\p{Script=Han}+|エラー): {2}(?:([0-9A-Z]{5}): )?(.*)/u;
@@ -46,11 +19,20 @@ const ignoredPattern = /^(?:current transaction is aborted|canceling autovacuum 
 export function parseLoggedError(line: string): string | null {
   const [, label = "", sqlState, message = ""] = entryPattern.exec(line) ?? [];
   if (line.startsWith("\t") || ignoredPattern.test(message)) return null;
-  if (/^index row (?:requires|size) /.test(message)) return "index row is too big";
-  const known = knownErrorPattern.exec(message)?.[0];
-  if (label === "FATAL") return known ?? null;
-  if (!errorLabels.includes(label)) return null;
-  return known ?? (sqlState === undefined ? unnamedError : `SQLSTATE ${sqlState}`);
+  const isFailure = label === "FATAL" ? failedRequestPattern.test(message) : errorLabels.includes(label);
+  if (!isFailure) return null;
+  // A pattern keeps only English words.
+  const name = label === "ERROR" || label === "FATAL" ? nameError(message) : "";
+  if (/[a-z]{3}/i.test(name)) return name;
+  return sqlState === undefined ? unnamedError : `SQLSTATE ${sqlState}`;
+}
+
+/** Errors that differ only in a value, a size or a position get one name. */
+function nameError(message: string): string {
+  return toTextPattern(message.replace(/ at character (?:\d+|<\*>)$/, ""))
+    .replace(/\b\d+(?= ?(?:bytes|[kMGT]B)\b)/g, "<*>")
+    .replace(/(?:[:,]? \(?(?:<\*>|\[removed\])\)?)+$/, "")
+    .slice(0, maxNameLength);
 }
 
 /** Only a `log_line_prefix` that ends in `%u@%d`, as Debian's does, names the account. */

@@ -2,7 +2,7 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../../ssh/quote";
 import type { PlanLookup } from "../../../api/recovery";
-import type { FailedComparison, StrandedLogs, StrandedWrites } from "../../../api/safety";
+import type { FailedComparison, StrandedWrites, WritesCopy } from "../../../api/safety";
 import { findContainer, mapPathToHost } from "../../control/container";
 import { parseServiceControl } from "../../control/service-control";
 import { getSegmentName } from "./wal-files";
@@ -39,23 +39,51 @@ export function countCommitsAfter(
   };
 }
 
-/** Lists the segments from the fork on. Without a fork, or if the WAL's end is unknown, any segment may hold a commit. */
-export function locateSegmentsAfter(stored: StoredWal, fork: Fork | null, lookUp: PlanLookup): StrandedLogs | null {
-  const { settings, timeline } = stored;
+/**
+ * What a server needs to recover and answer queries. Its configuration, signal files and slots are left out, so that a
+ * copy neither archives nor replicates. pg_control is in `global`, and must be older than the rest.
+ */
+const dataFiles =
+  `global PG_VERSION base pg_commit_ts pg_dynshmem pg_logical pg_multixact pg_notify pg_serial pg_snapshots
+pg_stat pg_subtrans pg_tblspc pg_twophase pg_xact pg_wal`.split(/\s/);
+
+/** WAL yields rows only on top of a base backup, so the whole data directory is saved if the host has room for it. */
+export function listCopiesAfter(stored: StoredWal, fork: Fork | null, lookUp: PlanLookup): readonly WritesCopy[] {
+  const form = createMessage("postgresql/warning.saved-data", { member: stored.member });
+  return listWalCopies(stored, fork, lookUp).flatMap((wal) => [
+    { ...wal, directory: wal.dataDirectory, files: dataFiles, form },
+    wal,
+  ]);
+}
+
+/** Lists the copy of the WAL alone, or none if the data directory is not on the host. */
+export function listWalCopies(
+  stored: StoredWal,
+  fork: Fork | null,
+  lookUp: PlanLookup,
+): readonly (WritesCopy & { readonly dataDirectory: string })[] {
+  const { member, settings } = stored;
   const control = parseServiceControl(settings.control);
   const dataDirectory = mapPathToHost(control, settings.dataDirectory);
-  if (dataDirectory === null) return null;
+  if (dataDirectory === null) return [];
   // A container's user may not exist on the host.
   const account = findContainer(control) === null ? settings.account : "root";
-  const place = { account, dataDirectory, directory: `${dataDirectory}/pg_wal` };
+  const form = createMessage("postgresql/warning.saved-form", { member });
+  const files = listSegmentsAfter(stored, fork, lookUp);
+  return [{ account, dataDirectory, directory: `${dataDirectory}/pg_wal`, files, form }];
+}
+
+/**
+ * Without a fork, or if the WAL's end is unknown, any segment may hold a commit. A replay also needs the earlier segments
+ * that the server had not archived.
+ */
+function listSegmentsAfter(stored: StoredWal, fork: Fork | null, lookUp: PlanLookup): readonly string[] {
   const wal = fork && lookUpWalTail(stored, fork.atBytes, lookUp);
-  if (fork === null || wal?.kind !== "value" || wal.value.readToBytes === null)
-    return { ...place, files: ["?".repeat(23) + "[0-9A-F]"] };
-  const { segmentBytes, readToBytes } = wal.value;
-  const first = Math.floor(fork.atBytes / segmentBytes);
+  if (fork === null || wal?.kind !== "value" || wal.value.readToBytes === null) return ["?".repeat(23) + "[0-9A-F]"];
+  const { segmentBytes, readToBytes, archivedBytes, oldestBytes } = wal.value;
+  const first = Math.floor(Math.min(fork.atBytes, Math.max(archivedBytes, oldestBytes)) / segmentBytes);
   const length = Math.ceil(readToBytes / segmentBytes) - first;
-  const files = Array.from({ length }, (_, at) => getSegmentName(timeline, (first + at) * segmentBytes, segmentBytes));
-  return { ...place, files };
+  return Array.from({ length }, (_, at) => getSegmentName(stored.timeline, (first + at) * segmentBytes, segmentBytes));
 }
 
 /** The segments are named, because pg_waldump otherwise fails if the first file that it finds is still unused. */

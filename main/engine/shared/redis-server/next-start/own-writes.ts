@@ -1,8 +1,9 @@
 // A former master that becomes a replica replaces its files with its successor's data.
-import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createMessage } from "../../../../../contract/i18n/message";
 import type { PlanLookup } from "../../../api/recovery";
-import type { DiscardedWrites, StrandedLogs } from "../../../api/safety";
-import { type RedisEngine, type RedisServer, getReplicationInfo, isServerDown } from "../server";
+import type { DiscardedWrites, FailedComparison, WritesCopy } from "../../../api/safety";
+import { type RedisEngine, type RedisServer, isServerDown } from "../server";
+import { findReceivedOffset, mayBeOnlyPings } from "../stream-history";
 import type { RedisDataFiles } from "./data-files";
 import { type NextStart, getFilesAccount, readServerFiles } from "./server-files";
 import { findLoadedFile } from "./start-facts";
@@ -19,54 +20,49 @@ export function describeOwnWrites(
   const files = readServerFiles(server, lookUp);
   const file = findLoadedFile(server, files);
   if (file === null || file?.hasKeys === false) return null;
-  const problem = findDoubt(engine, server, files, successor);
-  if (problem === null) return null;
+  const writes = compareFiles(engine, server, files, successor);
+  if (writes === null) return null;
   return {
-    writes: { problem },
-    logs: files?.dataFiles == null ? null : locateDataFiles(server, files, files.dataFiles),
-    isStopped: createMessage(`${engine}/holds.stopped`, { member }),
-    savedForm: createMessage("redis-replication/warning.saved-form", { member }),
+    writes,
+    copies: files?.dataFiles == null ? [] : [locateDataFiles(server, files, files.dataFiles)],
+    isOutOfService: createMessage(`${engine}/holds.stopped`, { member }),
   };
 }
 
 /** Only a snapshot records its place in the replication stream. Returns null if the successor has received all of it. */
-function findDoubt(
+function compareFiles(
   engine: RedisEngine,
   server: RedisServer,
   files: NextStart | null,
   successor: RedisServer | null,
-): Message | null {
+): FailedComparison | null {
   const { member, memberConfig } = server;
+  const account = getFilesAccount(memberConfig);
   if (files?.dataFiles == null)
-    return createMessage("redis-replication/files-unread", { member, account: getFilesAccount(memberConfig) });
+    return { problem: createMessage("redis-replication/files-unread", { member, account }) };
   const { snapshot } = files.dataFiles;
   if (snapshot === null || findLoadedFile(server, files) !== snapshot)
-    return createMessage(`${engine}/compare.append-only`, { member });
+    return { problem: createMessage(`${engine}/compare.append-only`, { member }) };
   const receivedBytes = successor && findReceivedOffset(successor, snapshot.replicationId);
-  if (receivedBytes === null || snapshot.offsetBytes === null)
-    return createMessage(`${engine}/compare.other-history`, { member });
+  if (successor === null || receivedBytes === null || snapshot.offsetBytes === null)
+    return { problem: createMessage(`${engine}/compare.other-history`, { member }) };
   const bytes = snapshot.offsetBytes - receivedBytes;
-  return bytes > 0 ? createMessage(`${engine}/compare.ahead`, { member, bytes }) : null;
-}
-
-/** A promoted replica remembers its former master's replication ID, and how far it had come. */
-function findReceivedOffset(successor: RedisServer, replicationId: string | undefined): number | null {
-  const replication = getReplicationInfo(successor);
-  if (replication === null) return null;
-  if (replication.replicationId === replicationId) return replication.offsetBytes;
-  return replication.earlierReplicationId === replicationId ? replication.earlierOffsetBytes : null;
+  if (bytes <= 0) return null;
+  const problem = createMessage(`${engine}/compare.ahead`, { member, bytes });
+  return mayBeOnlyPings(bytes) ? { problem } : { problem, unsent: { successor: successor.member, bytes } };
 }
 
 function locateDataFiles(
-  { memberConfig }: RedisServer,
+  { member, memberConfig }: RedisServer,
   { directives }: NextStart,
   { snapshot, appendOnly, hasManifest }: RedisDataFiles,
-): StrandedLogs {
+): WritesCopy {
   const name = directives.get("appendfilename") ?? "appendonly.aof";
   const log = hasManifest ? `${directives.get("appenddirname") ?? "appendonlydir"}/${name}.*` : name;
   return {
     account: getFilesAccount(memberConfig),
     directory: memberConfig.settings.dataDirectory,
     files: [...(snapshot ? [directives.get("dbfilename") ?? "dump.rdb"] : []), ...(appendOnly ? [log] : [])],
+    form: createMessage("redis-replication/warning.saved-form", { member }),
   };
 }
