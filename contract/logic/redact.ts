@@ -1,6 +1,6 @@
 import { removeCommandPasswords } from "./command-passwords";
 import { removeRowValues } from "./row-values";
-import { mentionsSecret, redisPasswordSettings, secretNameEnding } from "./secret-words";
+import { keyNameEnding, mentionsSecret, redisPasswordSettings, secretNameEnding, secretStems } from "./secret-words";
 
 /**
  * Matches names that end in a secret word, such as `PGPASSWORD`, `db_password` and `AWS_SECRET_ACCESS_KEY`, but not
@@ -41,8 +41,29 @@ const secretPatterns: readonly RegExp[] = [
   /(\b(?:(?:proxy-)?authorization|(?:set-)?cookie)["']?[ \t]*[:=][ \t]*)[^\r\n]+/gi,
 ];
 
+const assignment = String.raw`\\?["']?\s*[=:]\s*`;
+
+/** The forms that `redactNamedSecrets` leaves alone. */
+const keyPatterns: readonly RegExp[] = [
+  new RegExp(String.raw`((?:${keyNameEnding})\\?["']?\s*=\s*|(?:${keyNameEnding})\\?["']\s*:\s*)${value}`, "gi"),
+  // In YAML or a dump of settings, but not in a sentence such as `Invalid credentials: bad user`.
+  new RegExp(String.raw`(\w[._-](?:${keyNameEnding}):\s*)${value}`, "gi"),
+  // ODBC's `PWD=…`, but not the working directory that sudo logs
+  new RegExp(String.raw`((?<![a-z])pwd\s*=\s*)(?!/)${value}`, "gi"),
+  // A signed URL
+  /([?&;](?:sig|(?:x-\w+-)?signature)=)[^\s&"']+/gi,
+  // Hadoop's XML
+  new RegExp(String.raw`((?:${secretNameEnding}|${keyNameEnding})</name>\s*<value>)[^<]+`, "gi"),
+];
+
+/** Any setting whose name mentions a secret, such as `password.value` or `secret_id`, but not `passenger` or `bypass`. */
+const doubtfulNamePattern = new RegExp(
+  String.raw`((?:${secretStems.join("|").replace("pass", "pass(?:w|phr|code)")})[\w.-]{0,100}${assignment})(?!/|(?<=\(using password: ))${value}`,
+  "gi",
+);
+
 /** A cheap pre-check: text that neither mentions a secret nor matches this pattern is not searched for secrets. */
-const secretHintPattern = /redis-cli|key|auth|cookie|:\/\/|\s>\S/i;
+const secretHintPattern = /redis-cli|key|auth|cookie|sig(?:nature)?=|:\/\/|\s>\S/i;
 
 const commandHintPattern = /\s-|[A-Z]=|identified by|IDENTIFIED BY/;
 
@@ -51,17 +72,30 @@ export function redact(text: string): string {
   return redactSecrets(removeRowValues(text));
 }
 
-/** Leaves the values of rows, for an administrator who has asked for them. */
-export function redactSecrets(text: string): string {
-  if (!commandHintPattern.test(text)) return redactNamedSecrets(text);
-  return redactWithin(text, maxLiteralDepth, (part) => removeCommandPasswords(removeNamedSecrets(part)));
+function redactSecrets(text: string): string {
+  const mayHaveCommand = commandHintPattern.test(text);
+  if (!mayHaveCommand && !mayHaveNamedSecret(text)) return text;
+  return redactWithin(text, maxLiteralDepth, (part) => {
+    const rest = removeMatches(removeNamedSecrets(part), keyPatterns);
+    return mayHaveCommand ? removeCommandPasswords(rest) : rest;
+  });
+}
+
+/**
+ * Leaves the values of rows, for an administrator who has asked for them. No pattern stands behind the filter then, so
+ * it also removes whatever only may be a secret.
+ */
+export function redactPossibleSecrets(text: string): string {
+  return removeMatches(redactSecrets(text), [doubtfulNamePattern]);
+}
+
+function mayHaveNamedSecret(text: string): boolean {
+  return mentionsSecret(text) || secretHintPattern.test(text);
 }
 
 /** Only for a command that Evenkeel is to run. A saved command must keep running although `redact` learns new forms. */
 export function redactNamedSecrets(text: string): string {
-  return mentionsSecret(text) || secretHintPattern.test(text)
-    ? redactWithin(text, maxLiteralDepth, removeNamedSecrets)
-    : text;
+  return mayHaveNamedSecret(text) ? redactWithin(text, maxLiteralDepth, removeNamedSecrets) : text;
 }
 
 /**
@@ -77,7 +111,11 @@ function redactWithin(text: string, depth: number, filter: Filter): string {
 }
 
 function removeNamedSecrets(text: string): string {
-  return secretPatterns.reduce(
+  return removeMatches(text, secretPatterns);
+}
+
+function removeMatches(text: string, patterns: readonly RegExp[]): string {
+  return patterns.reduce(
     (rest, form) => rest.replace(form, (_match, name: unknown) => `${typeof name === "string" ? name : ""}[removed]`),
     text,
   );

@@ -1,3 +1,5 @@
+// Removes values from text that must otherwise stay whole, and so gets no pattern: a server's own messages, raw responses
+// and the output of commands.
 import { matchTranslatedLabels } from "./postgresql-labels";
 import { toTextPattern } from "./text-pattern";
 

@@ -17,6 +17,13 @@ export const secretNameEnding = [
   "(?:api|access|secret)[_-]?key|scram_(?:client|server)_key",
 ].join("|");
 
+/** The same for the keys of cloud storage and drivers, as in `fs.s3a.secret.key` and `fs.azure.account.key.NAME`. */
+export const keyNameEnding = [
+  String.raw`(?:api|access|secret|private|encryption|signing|shared|keystore)[._-]?key`,
+  String.raw`account[._-]?key(?:\.[\w.-]{1,100})?`,
+  String.raw`(?<![a-z])credentials?|auth\.user\.info`,
+].join("|");
+
 /** A name that contains one of these may hold a secret. They are for the places where hiding too much does no harm. */
 export const secretStems = [
   ...[shortPasswordWord, "secret", ...tokenWords, "pwd", "psw", "credential", "jaas", "kennwort"],

@@ -1,5 +1,5 @@
 // Finds why a run failed, and whose fault it was, in its diagnostics or its log.
-import { redactSecrets } from "../../contract/logic/redact";
+import { redactPossibleSecrets } from "../../contract/logic/redact";
 import type { JobFailure } from "../../contract/model/jobs";
 import { reduceJobError } from "../engine/shared/logs/stack-trace";
 
@@ -115,7 +115,7 @@ export function explainLog(text: string): JobFailure | null {
 export function quoteWholeError(diagnostics: string, logs: readonly string[]): string {
   const said = splitLines(diagnostics.trim()).filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
   const logged = logs.flatMap((log) => findFirstError(splitLines(log)) ?? []).slice(0, 1);
-  return [...new Set([...said.slice(0, maxWholeLineCount), ...logged])].map(redactSecrets).join("\n");
+  return [...new Set([...said.slice(0, maxWholeLineCount), ...logged])].map(redactPossibleSecrets).join("\n");
 }
 
 function splitLines(text: string): readonly string[] {

@@ -2,7 +2,7 @@ import { reduceClientText } from "../../contract/logic/client-text";
 import { findLogMark } from "../../contract/logic/log-entries";
 import { filterLogLines } from "../../contract/logic/log-filter";
 import { translateLabel } from "../../contract/logic/postgresql-labels";
-import { redactSecrets } from "../../contract/logic/redact";
+import { redactPossibleSecrets } from "../../contract/logic/redact";
 import type { HostTimeZone, LogLine, LogSeverity } from "../../contract/model/logs";
 import type { EngineLogs, LogSource } from "../engine/api/logs";
 import type { SettingFields } from "../engine/api/member";
@@ -47,7 +47,7 @@ function explainLines(log: string, logs: Parameters<typeof parseLogLines>[1], or
   let last: number | null = origin.lastAt ?? null;
   const all = log.split("\n").filter((line) => line !== "");
   const bodies = origin.kind === "journal" ? all.map(stripJournalPrefix) : all;
-  const texts = origin.isWhole === true ? bodies.map(redactSecrets) : filterLogLines(bodies);
+  const texts = origin.isWhole === true ? bodies.map(redactPossibleSecrets) : filterLogLines(bodies);
   return all.flatMap((line, at): readonly LogLine[] => {
     const text = texts[at];
     if (text == null) return [];

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ipcRequests } from "../../../contract/ipc/channels";
 import { runRecordSchema } from "../../../contract/model/recovery";
-import { redact } from "../../../contract/logic/redact";
+import { redact, redactPossibleSecrets } from "../../../contract/logic/redact";
 
 /** The samples use the formats of real configuration files, commands and responses, with a made-up secret. */
 it.each([
@@ -109,4 +109,28 @@ it("keeps the place for a password in a suggested command", () => {
   const command = "On ma2: STOP SLAVE; CHANGE MASTER TO MASTER_PASSWORD = '…'; START SLAVE;";
   expect(redact(command)).toBe(command);
   expect(redact("password = '…''s3cret'")).not.toContain("s3cret");
+});
+
+it.each([
+  "fs.s3a.secret.key=planted",
+  "--conf spark.hadoop.fs.s3a.access.key=planted",
+  "fs.azure.account.key.shop.dfs.core.windows.net=planted",
+  '{"fs.gs.auth.service.account.private.key": "planted"}',
+  "s3.secret.key: planted",
+  "Driver=x;UID=etl;PWD=planted",
+  "basic.auth.user.info=etl:planted",
+  "https://shop.blob.core.windows.net/a?sv=1&sig=planted",
+  "<name>fs.s3a.secret.key</name><value>planted</value>",
+])("removes the key in %s, also from a whole line", (text) => {
+  expect(redact(text) + redactPossibleSecrets(text)).not.toContain("planted");
+});
+
+it("removes from a whole line what only may be a secret, and leaves the values of rows", () => {
+  expect(redactPossibleSecrets("vault.secret_id=planted db.password.value: planted")).not.toContain("planted");
+  for (const text of [
+    "Key (passenger)=(Ann) key=7 order_key=8 passenger=Ann",
+    "PWD=/root ; USER=root (using password: NO)",
+  ])
+    expect(redactPossibleSecrets(text)).toBe(text);
+  expect(redact("password_encryption = md5; Invalid credentials: ann")).not.toContain("[removed]");
 });
