@@ -1,11 +1,11 @@
 // Reads and writes a configuration file together with the files of its custom commands.
 import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { createMessage } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { ConfigContent } from "../../contract/ipc/requests/config";
 import { formatConfigFile, parseConfigFile, type ConfigFile, type LineProblem } from "../config/yaml-file";
-import { readFileBytes } from "../files/regular-file";
-import { decodeText } from "../import/decode";
+import { decodeText, EncodingError } from "../files/decode-text";
+import { readRegularFile } from "../files/regular-file";
 import { maxYamlBytes } from "../import/yaml-reader";
 import { RequestError } from "../ipc/dispatch";
 import { getErrorText } from "../ssh/ssh-error";
@@ -20,29 +20,42 @@ function locateCommand(configPath: string, reference: string): string {
   return resolve(dirname(configPath), reference.slice("file:".length));
 }
 
-export async function readConfigFiles(path: string): Promise<(ConfigFile & ConfigContent) | LineProblem> {
-  const bytes = await readFileBytes(path, maxYamlBytes).catch((error: unknown) => {
-    throw new RequestError("not-found", createMessage("config/unreadable", { path, problem: getErrorText(error) }));
-  });
-  const file = parseConfigFile(bytes);
+export async function readConfigFiles(
+  path: string,
+  encoding: string,
+): Promise<(ConfigFile & ConfigContent) | LineProblem> {
+  const content = await readText(path, maxYamlBytes, encoding);
+  if (typeof content !== "string") throw new RequestError("not-found", content);
+  const file = parseConfigFile(content);
   if ("message" in file) return file;
   const commands: Record<string, string> = {};
   for (const { text, line } of file.references) {
-    const commandPath = locateCommand(path, text);
-    try {
-      commands[text] = await readCommand(commandPath);
-    } catch (error) {
-      return { line, message: createMessage("config/unreadable", { path: commandPath, problem: getErrorText(error) }) };
-    }
+    const command = await readCommand(locateCommand(path, text), encoding);
+    if (typeof command !== "string") return { line, message: command };
+    commands[text] = command;
   }
   return { ...file, commands };
 }
 
 /** An empty file is more likely a failed template than the wish to have no command. */
-async function readCommand(path: string): Promise<string> {
-  const text = decodeText(await readFileBytes(path, maxCommandBytes))?.text ?? "";
-  if (text.trim() === "") throw new Error("config/no-command");
+async function readCommand(path: string, encoding: string): Promise<string | Message> {
+  const text = await readText(path, maxCommandBytes, encoding);
+  if (typeof text !== "string") return text;
+  if (text.trim() === "") return createMessage("config/unreadable", { path, problem: "config/no-command" });
   return text.replace(/[\r\n]+$/, "");
+}
+
+/** Returns the text of a file, or why it has none. */
+async function readText(path: string, mostBytes: number, encoding: string): Promise<string | Message> {
+  try {
+    const file = await readRegularFile(path, mostBytes);
+    if (file.kind === "read") return decodeText(file.bytes, path, encoding).text;
+    if (file.kind === "too-large") return createMessage("config/too-large", { path, mostBytes });
+    return createMessage("config/unreadable", { path, problem: `files/${file.kind}` });
+  } catch (error) {
+    if (error instanceof EncodingError) return createMessage("config/not-text", { path, encoding: error.encoding });
+    return createMessage("config/unreadable", { path, problem: getErrorText(error) });
+  }
 }
 
 export function writeConfigFiles(path: string, { document, commands }: ConfigContent): void {

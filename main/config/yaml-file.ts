@@ -14,7 +14,6 @@ import {
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { customCommandFields } from "../../contract/logic/custom-commands";
 import { isRecord } from "../files/format-version";
-import { decodeText } from "../import/decode";
 import { yamlErrorMessageCodes } from "../import/yaml-reader";
 import type { ConfigPath } from "./mistakes";
 
@@ -34,9 +33,7 @@ export interface LineProblem {
 /** Enough for one alias at each host of a large fleet. */
 const maxAliasCount = 20_000;
 
-export function parseConfigFile(bytes: Buffer): ConfigFile | LineProblem {
-  const text = decodeText(bytes)?.text;
-  if (text === undefined) return { line: 1, message: createMessage("config/not-a-configuration") };
+export function parseConfigFile(text: string): ConfigFile | LineProblem {
   const lineCounter = new LineCounter();
   const yaml = parseDocument(normalizeSpaces(text), { lineCounter, merge: true, logLevel: "error" });
   const getLine = (node: unknown): number => lineCounter.linePos((isNode(node) && node.range?.[0]) || 0).line;

@@ -36,10 +36,15 @@ function parsePasswordFile(path: string, text: string): PasswordFile {
   return { entries };
 }
 
-/** Windows PowerShell redirects output as UTF-16 with a byte order mark. The decoder drops the mark. */
-function decodeByMark(bytes: Buffer): string {
-  const encodings: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
-  return new TextDecoder(encodings[bytes.toString("hex", 0, 2)] ?? "utf-8").decode(bytes);
+/** The encodings are loaded only here, because few installations have a password file. */
+async function decodePasswordFile(path: string, bytes: Buffer): Promise<PasswordFile> {
+  const { decodeText, EncodingError } = await import("../files/decode-text");
+  try {
+    return parsePasswordFile(path, decodeText(bytes, path).text);
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    return { problem: createMessage("alerts/password-file-not-text", { path, encoding: error.encoding }) };
+  }
 }
 
 /** Reads the file named by EVENKEEL_PASSWORD_FILE, else the systemd credential `evenkeel-passwords` if there is one. */
@@ -56,7 +61,7 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
     // Systemd credentials are exempt because their ACL shows up as group permissions.
     const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
     if (isExposed) return { problem: createMessage("alerts/password-file-exposed", { path }) };
-    return parsePasswordFile(path, decodeByMark(file.bytes));
+    return await decodePasswordFile(path, file.bytes);
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
     if (code === "ENOENT" && named === undefined) return { entries: [] };

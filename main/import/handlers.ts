@@ -19,24 +19,18 @@ export function createHostHandlers(
     hosts: deps.hosts,
     clusters: () => deps.inventory.read(),
     choosePath: (isFolder) => deps.core.shell.chooseOpenPath(isFolder),
-    read: async (path, format, columns, sheets) =>
-      (await import("./read-hosts")).readHostsFromFile(
-        path,
-        format,
-        {
-          path: deps.sshConfigPath,
-          read: async () => {
-            const config = await deps.config();
-            if (listSshConfigAliases(config).length > maxHostRows) throw new ImportLimitError(hostLimit);
-            const refusedLines = listInvalidSshConfigLines(config).map(
-              ({ at, problem, facts }) => createSshConfigError(at, problem, facts).sentence,
-            );
-            return { hosts: listSshConfigHosts(config), refused: refusedLines };
-          },
+    read: async (path, choices) =>
+      (await import("./read-hosts")).readHostsFromFile(path, choices, {
+        path: deps.sshConfigPath,
+        read: async () => {
+          const config = await deps.config();
+          if (listSshConfigAliases(config).length > maxHostRows) throw new ImportLimitError(hostLimit);
+          const refusedLines = listInvalidSshConfigLines(config).map(
+            ({ at, problem, facts }) => createSshConfigError(at, problem, facts).sentence,
+          );
+          return { hosts: listSshConfigHosts(config), refused: refusedLines };
         },
-        columns,
-        sheets,
-      ),
+      }),
     newId: randomUUID,
     refuseWhileRecovering: () => refuseWhileRecovering("request/import-recovering"),
     changed: deps.fleet.syncLogins,

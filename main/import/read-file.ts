@@ -1,8 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { ImportProblem } from "../../contract/model/hosts";
+import { decodeText, EncodingError, type DecodedText } from "../files/decode-text";
 import { readRegularFile } from "../files/regular-file";
-import { decodeText, type DecodedText } from "./decode";
 import { createImportProblem } from "./parse-result";
 import { ImportLimitError } from "./budget";
 
@@ -18,7 +18,7 @@ const maxDirectoryFiles = 1_000;
 /**
  * Reads a file to import. Never throws: if the file cannot be read, the result is `refused` and contains the reason.
  */
-export async function readImportFile(path: string): Promise<ImportFileContent> {
+export async function readImportFile(path: string, encoding: string): Promise<ImportFileContent> {
   const filePosition = { file: path, line: null };
   const refuse = (found: ImportProblem): ImportFileContent => ({ kind: "refused", problem: found });
   try {
@@ -34,8 +34,7 @@ export async function readImportFile(path: string): Promise<ImportFileContent> {
     if (signature === "d0cf11e0") return refuse(createImportProblem(filePosition, "import/workbook-old"));
     if ((about.mode & 0o111) !== 0 && signature.startsWith("2321"))
       return refuse(createImportProblem(filePosition, "import/is-program"));
-    const decoded = decodeText(bytes);
-    if (decoded === null) return refuse(createImportProblem(filePosition, "import/not-text"));
+    const decoded = decodeText(bytes, path, encoding);
     return decoded.text.startsWith("$ANSIBLE_VAULT;")
       ? refuse(createImportProblem(filePosition, "import/file-sealed"))
       : { kind: "text", ...decoded };
@@ -45,9 +44,10 @@ export async function readImportFile(path: string): Promise<ImportFileContent> {
 }
 
 export function describeReadError(path: string, error: unknown): ImportProblem {
+  if (error instanceof EncodingError)
+    return createImportProblem({ file: error.path, line: null }, "import/not-text", { encoding: error.encoding });
   const { code, message } = error as NodeJS.ErrnoException;
   const filePosition = { file: path, line: null };
-  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return createImportProblem(filePosition, "import/not-text");
   return code === "ENOENT"
     ? createImportProblem(filePosition, "import/no-file")
     : createImportProblem(filePosition, "import/unreadable", { problem: message });

@@ -1,5 +1,6 @@
 import { basename, resolve } from "node:path";
 import type { ImportColumnMapping, ImportFormat, ImportProblem } from "../../contract/model/hosts";
+import { EncodingError } from "../files/decode-text";
 import { readAnsibleConfig } from "./ansible/config";
 import { BrokenArchiveError } from "./archive";
 import { readClientArchive, readClientDirectory } from "./clients/client-files";
@@ -17,9 +18,17 @@ import { readWorkbookHosts } from "./tables/workbook-hosts";
 
 export interface HostFileImportResult {
   readonly format: ImportFormat;
-  /** The detected character encoding. Set only for text files. */
+  /** Set only for text files. */
   readonly encoding?: string;
   readonly found: ParsedHosts;
+}
+
+/** What the user has said about a file. */
+export interface ImportChoices {
+  readonly format?: ImportFormat | null;
+  readonly encoding?: string | undefined;
+  readonly columns?: readonly ImportColumnMapping[] | undefined;
+  readonly sheets?: readonly string[] | undefined;
 }
 
 /** The ssh_config file that Evenkeel uses for its connections. */
@@ -33,28 +42,28 @@ const maxProblems = 500;
 /** Reads the hosts listed in a file. Invalid content and read errors are returned as problems, never thrown. */
 export async function readHostsFromFile(
   path: string,
-  requestedFormat: ImportFormat | null,
+  choices: ImportChoices,
   own: ActiveSshConfig,
-  columns: readonly ImportColumnMapping[] = [],
-  sheets: readonly string[] = [],
 ): Promise<HostFileImportResult> {
-  if (basename(path) === "ansible.cfg" && requestedFormat === null) return readConfiguredInventories(path, own);
-  const content = await readImportFile(path);
+  const { format: requestedFormat = null, encoding = "UTF-8", columns = [] } = choices;
+  if (basename(path) === "ansible.cfg" && requestedFormat === null)
+    return readConfiguredInventories(path, encoding, own);
+  const content = await readImportFile(path, encoding);
   switch (content.kind) {
     case "refused":
       return { format: requestedFormat ?? detectHostFileFormat(path, ""), found: createFailedImport(content.problem) };
     case "directory":
     case "archive":
-      return readCollection(path, content.kind === "archive" ? content.bytes : null, requestedFormat, columns, sheets);
+      return readCollection(path, content.kind === "archive" ? content.bytes : null, encoding, choices);
     case "text": {
-      const { text, encoding } = content;
+      const { text } = content;
       // Read a text file as CSV even if xlsx was requested, because some systems give delimited text a workbook
       // extension.
       const chosen = requestedFormat === "xlsx" ? "csv" : (requestedFormat ?? (columns.length > 0 ? "csv" : null));
       const format = chosen ?? detectSshClient([content]) ?? detectHostFileFormat(path, text);
-      const found = await readWithLimits(path, () => readText(text, path, format, own, columns));
+      const found = await readWithLimits(path, () => readText({ text, path, encoding }, format, own, columns));
       if (chosen !== null || isSshClientFormat(format) || !isUnrecognisedFile(path, text, format, found))
-        return { format, encoding, found };
+        return { format, encoding: content.encoding, found };
       return {
         format,
         found: createFailedImport(createImportProblem({ file: path, line: null }, "import/unrecognised")),
@@ -67,17 +76,18 @@ export async function readHostsFromFile(
 async function readCollection(
   path: string,
   bytes: Buffer | null,
-  requestedFormat: ImportFormat | null,
-  columns: readonly ImportColumnMapping[],
-  sheets: readonly string[],
+  encoding: string,
+  { format: requestedFormat = null, columns = [], sheets = [] }: ImportChoices,
 ): Promise<HostFileImportResult> {
   let format: ImportFormat = bytes === null ? "ansible-ini" : "xlsx";
   const found = await readWithLimits(path, async () => {
     const { files, unreadable } =
-      bytes === null ? await readClientDirectory(path) : { files: readClientArchive(bytes, path), unreadable: [] };
+      bytes === null
+        ? await readClientDirectory(path, encoding)
+        : { files: readClientArchive(bytes, path, encoding), unreadable: [] };
     const client = requestedFormat ?? detectSshClient(files);
     if (!isSshClientFormat(client))
-      return bytes === null ? readInventories([path], path) : readWorkbookHosts(bytes, path, columns, sheets);
+      return bytes === null ? readInventories([path], path, encoding) : readWorkbookHosts(bytes, path, columns, sheets);
     format = client;
     const read = readClientHosts(client, files, path);
     return {
@@ -93,15 +103,17 @@ async function readCollection(
   return { format, found: { ...refused, sheets: (found.sheets ?? []).map(({ name }) => ({ name, isRead: false })) } };
 }
 
+/** `encoding` is for the files and the escaped bytes that the text leads to. */
 async function readText(
-  text: string,
-  path: string,
+  { text, path, encoding }: { readonly text: string; readonly path: string; readonly encoding: string },
   format: Exclude<ImportFormat, "xlsx">,
   own: ActiveSshConfig,
   columns: readonly ImportColumnMapping[],
 ): Promise<ParsedHosts> {
-  if (isSshClientFormat(format))
-    return readClientHosts(format, [{ at: { file: path, line: null }, name: basename(path), folder: [], text }], path);
+  if (isSshClientFormat(format)) {
+    const file = { at: { file: path, line: null }, name: basename(path), folder: [], text, encoding };
+    return readClientHosts(format, [file], path);
+  }
   switch (format) {
     case "csv":
       return readCsvHosts(text, path, columns);
@@ -122,25 +134,29 @@ async function readText(
     case "ansible-ini":
     case "ansible-yaml":
     case "ansible-toml":
-      return readInventoryFile(text, path, format);
+      return readInventoryFile(text, path, format, encoding);
   }
 }
 
 /** Reads the inventories listed in an ansible.cfg. */
-async function readConfiguredInventories(path: string, own: ActiveSshConfig): Promise<HostFileImportResult> {
+async function readConfiguredInventories(
+  path: string,
+  encoding: string,
+  own: ActiveSshConfig,
+): Promise<HostFileImportResult> {
   const format = "ansible-ini";
   try {
-    const config = await readAnsibleConfig(path);
+    const config = await readAnsibleConfig(path, encoding);
     const [inventory, ...more] = config.inventories;
     if (inventory === undefined)
       return {
         format,
         found: createFailedImport(createImportProblem({ file: path, line: null }, "import/config-no-inventory")),
       };
-    if (more.length === 0) return await readHostsFromFile(inventory, null, own);
+    if (more.length === 0) return await readHostsFromFile(inventory, { encoding }, own);
     return {
       format,
-      found: await readWithLimits(path, () => readInventories(config.inventories, config.file, config)),
+      found: await readWithLimits(path, () => readInventories(config.inventories, config.file, encoding, config)),
     };
   } catch (error) {
     return { format, found: createFailedImport(describeReadError(path, error)) };
@@ -162,7 +178,8 @@ async function readWithLimits(path: string, read: () => Promise<ParsedHosts>): P
       return createFailedImport(
         createImportProblem({ file: path, line: null }, "import/workbook-broken", { problem: error.message }),
       );
-    if (error instanceof Error && "syscall" in error) return createFailedImport(describeReadError(path, error));
+    if (error instanceof EncodingError || (error instanceof Error && "syscall" in error))
+      return createFailedImport(describeReadError(path, error));
     throw error;
   }
 }

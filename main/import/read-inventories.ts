@@ -14,11 +14,16 @@ import { readGroupAndHostVars, type GroupAndHostVarsResult } from "./ansible/var
 import { maxYamlBytes } from "./yaml-reader";
 
 /** Reads one inventory file, together with the group_vars and host_vars next to it. */
-export async function readInventoryFile(text: string, path: string, format: ImportFormat): Promise<ParsedHosts> {
+export async function readInventoryFile(
+  text: string,
+  path: string,
+  format: ImportFormat,
+  encoding: string,
+): Promise<ParsedHosts> {
   const inventory = createAnsibleInventory();
   const refused = addInventory(text, path, format, inventory);
   return refused === null
-    ? addVariables(inventory, path, [dirname(path)], await findConfig(path))
+    ? addVariables(inventory, path, [dirname(path)], await findConfig(path, encoding), encoding)
     : createFailedImport(refused);
 }
 
@@ -29,17 +34,18 @@ export async function readInventoryFile(text: string, path: string, format: Impo
 export async function readInventories(
   paths: readonly string[],
   source: string,
+  encoding: string,
   config?: AnsibleConfig,
 ): Promise<ParsedHosts> {
   const inventory = createAnsibleInventory();
   const absent: ImportProblem[] = [];
   const variableDirectories: string[] = [];
   for (const path of paths) {
-    const top = await readImportFile(path);
+    const top = await readImportFile(path, encoding);
     const isDirectory = top.kind === "directory";
     variableDirectories.push(isDirectory ? path : dirname(path));
     for (const file of isDirectory ? await listInventoryFiles(path) : [path]) {
-      const content = isDirectory ? await readImportFile(file) : top;
+      const content = isDirectory ? await readImportFile(file, encoding) : top;
       let refused: ImportProblem | null = createImportProblem({ file, line: null }, "import/no-inventory");
       if (content.kind === "refused") refused = content.problem;
       if (content.kind === "text")
@@ -50,12 +56,13 @@ export async function readInventories(
       else if (refused !== null) return createFailedImport(refused);
     }
   }
-  const found = await addVariables(inventory, source, variableDirectories, config ?? (await findConfig(source)));
+  const settings = config ?? (await findConfig(source, encoding));
+  const found = await addVariables(inventory, source, variableDirectories, settings, encoding);
   return { ...found, isPartial: found.isPartial || absent.length > 0, unreadable: [...absent, ...found.unreadable] };
 }
 
-function findConfig(path: string): Promise<AnsibleConfig | ImportProblem | null> {
-  return findAnsibleConfig(path).catch((error: unknown) => describeReadError(path, error));
+function findConfig(path: string, encoding: string): Promise<AnsibleConfig | ImportProblem | null> {
+  return findAnsibleConfig(path, encoding).catch((error: unknown) => describeReadError(path, error));
 }
 
 /**
@@ -87,11 +94,12 @@ async function addVariables(
   source: string,
   directories: readonly string[],
   config: AnsibleConfig | ImportProblem | null,
+  encoding: string,
 ): Promise<ParsedHosts> {
   const [groups, hosts] = [[...inventory.groups.keys()], [...inventory.hosts.keys()]];
   const folders: GroupAndHostVarsResult[] = [];
   for (const directory of new Set(directories))
-    folders.push(await readGroupAndHostVars(directory, groups, hosts, inventory.budget));
+    folders.push(await readGroupAndHostVars(directory, groups, hosts, inventory.budget, encoding));
   const isConfigRead = config === null || !("what" in config);
   const defaults = isConfigRead ? config?.variables : undefined;
   const found = resolveAnsibleHosts(

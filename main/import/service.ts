@@ -1,16 +1,10 @@
 import type { RequestInput } from "../../contract/ipc/channels";
-import type {
-  ImportColumnMapping,
-  ImportedHost,
-  ImportFormat,
-  ImportOutcome,
-  ImportPreview,
-} from "../../contract/model/hosts";
+import type { ImportedHost, ImportOutcome, ImportPreview } from "../../contract/model/hosts";
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { applyHostImportDiff, diffImportedHosts, keepWorkingLogins, type HostImportDiff } from "./compare-hosts";
 import type { ParsedHosts } from "./parse-result";
-import type { HostFileImportResult } from "./read-hosts";
+import type { HostFileImportResult, ImportChoices } from "./read-hosts";
 import type { JsonDocument } from "../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
@@ -33,12 +27,7 @@ export interface HostImportDeps {
   readonly hosts: JsonDocument<ImportedHost[]>;
   readonly clusters: () => readonly Cluster[];
   readonly choosePath: (isFolder: boolean) => Promise<string | null>;
-  readonly read: (
-    path: string,
-    format: ImportFormat | null,
-    columns: readonly ImportColumnMapping[],
-    sheets: readonly string[],
-  ) => Promise<HostFileImportResult>;
+  readonly read: (path: string, choices: ImportChoices) => Promise<HostFileImportResult>;
   readonly newId: () => string;
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: () => void;
@@ -63,10 +52,10 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
     );
 
   return {
-    preview: async ({ format: requestedFormat, columns = [], sheets = [], isFolder = false, isSameFile }) => {
+    preview: async ({ isFolder = false, isSameFile, ...choices }) => {
       const path = isSameFile === true && shown !== null ? shown.preview.path : await deps.choosePath(isFolder);
       if (path === null) return null;
-      const { format, encoding = null, found } = await deps.read(path, requestedFormat, columns, sheets);
+      const { format, encoding = null, found } = await deps.read(path, choices);
       const imported = selectImported(deps.hosts.read(), found);
       const preview: ImportPreview = {
         importId: deps.newId(),

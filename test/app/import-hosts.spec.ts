@@ -162,12 +162,15 @@ test("the detected column mapping of a table is shown and can be changed", async
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await page.getByRole("button", { name: "Import hosts" }).click();
   await page.getByRole("button", { name: "Choose a file…" }).click();
+  await expect(page.getByRole("dialog")).toContainText("This file is not UTF-8 text.");
+  await checkAllAppearances(page, "12-import-encoding");
+  await page.getByLabel("Encoding").selectOption("GBK");
   await expect(page.getByRole("dialog")).toContainText("These columns have the same meaning: 内网IP, 公网IP.");
   await page.getByLabel("公网IP").selectOption("address");
   await expect(page.getByLabel("内网IP")).toHaveValue("ignore");
   await page.getByLabel("负责人").selectOption("user");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("dba@203.0.113.7");
-  await expect(page.getByRole("dialog")).toContainText("GBK");
+  await expect(page.getByRole("dialog")).toContainText("· GBK");
   await expect(page.getByRole("dialog")).not.toContainText("s3cret");
   await checkAllAppearances(page, "12-import-columns");
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { freeTextSchema } from "../../model/free-text";
 import { assessmentSchema } from "../../model/assessment";
+import { textEncodings } from "../../model/choices";
 import { hostKeysSchema, suspendedPasswordLoginSchema } from "../../model/ssh/host-keys";
 import {
   importColumnMappingSchema,
@@ -36,6 +37,8 @@ export const hostRequests = {
     z
       .object({
         format: importFormatSchema.nullable(),
+        /** For files without a byte order mark. The default is UTF-8. */
+        encoding: z.enum(textEncodings).optional(),
         columns: z.array(importColumnMappingSchema).max(200).optional(),
         /** If true, the previously previewed file is read again and no file dialog is shown. */
         isSameFile: z.boolean().optional(),

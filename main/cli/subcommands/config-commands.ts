@@ -9,7 +9,7 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import { attachSocketName, defaultAttachDirectory } from "../../attach/tickets";
 import type { ConfigFile } from "../../config/yaml-file";
 import { isJournalInUse } from "../../ipc/control-client";
-import { joinSentences, sendCoreRequest, type CommandContext } from "../context";
+import { joinSentences, parseEncoding, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, CommandDefinition, ParsedCliOptions } from "../definition";
 import { isKnownMessageCode, toOneLine } from "../output";
 import { printRemnants, settleRemnants } from "../remnants";
@@ -44,7 +44,7 @@ export const configCommands: readonly CommandDefinition[] = [
   {
     name: "config apply",
     arguments: "<file>",
-    options: ["check", "prune", "yes", "leave"],
+    options: ["check", "prune", "yes", "leave", "encoding"],
     examples: ["config apply evenkeel.yaml --check", "config apply evenkeel.yaml --server localhost --prune"],
     access: "read",
     createsDirectory: true,
@@ -96,7 +96,7 @@ async function exportConfig(context: CommandContext, options: ParsedCliOptions):
 async function applyConfig(context: CommandContext, path: string, options: ParsedCliOptions): Promise<number> {
   const { deps, translate } = context;
   const { readConfigFiles } = await loadFileFormat();
-  const file = await readConfigFiles(path);
+  const file = await readConfigFiles(path, await parseEncoding(options.encoding));
   if ("message" in file) {
     const { line, message } = file;
     return reportProblems(context, { changes: [], isValid: false }, [

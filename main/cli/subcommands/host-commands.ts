@@ -8,7 +8,14 @@ import {
 import type { SshLoginUpdate } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
-import { sendCoreRequest, parseChoice, rejectInvalidValue, resolveClusterId, failCommand } from "../context";
+import {
+  sendCoreRequest,
+  parseChoice,
+  parseEncoding,
+  rejectInvalidValue,
+  resolveClusterId,
+  failCommand,
+} from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { describeImportFormat, formatImportDiff } from "../import-diff";
 import { parsePort, parseTransport, transportsByOption } from "../login-options";
@@ -66,10 +73,10 @@ function parseColumnChoice(text: string): ImportColumnMapping {
 export const importCommand: CliCommandUsingBackend = {
   name: "import",
   arguments: "<file>",
-  options: ["as", "column", "sheet", "accept"],
+  options: ["as", "encoding", "column", "sheet", "accept"],
   examples: [
     "import hosts.ini",
-    "import hosts.txt --as csv --accept",
+    "import hosts.txt --as csv --encoding GBK --accept",
     "import servers.xlsx --column 2=address --column Owner=user",
   ],
   access: "read",
@@ -82,6 +89,7 @@ export const importCommand: CliCommandUsingBackend = {
     const preview =
       (await sendCoreRequest(context, "hosts:preview-import", {
         format,
+        encoding: await parseEncoding(options.encoding),
         columns,
         sheets: [...(options.sheet ?? [])],
       })) ?? failCommand(context, createMessage("cli/no-file", { path }));

@@ -2,6 +2,7 @@ import { stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
 import { runFileOperationWithTimeout } from "../../files/directory-queue";
+import { decodeText } from "../../files/decode-text";
 import { readFileBytes } from "../../files/regular-file";
 import type { AnsibleValue, AnsibleVariables } from "./value";
 
@@ -36,22 +37,22 @@ const variablesBySetting: Readonly<Record<string, string>> = {
  * then the system's. World-writable directories are skipped, as in Ansible. Returns null if there is none, and rejects
  * if the file cannot be read.
  */
-export async function findAnsibleConfig(inventory: string): Promise<AnsibleConfig | null> {
+export async function findAnsibleConfig(inventory: string, encoding: string): Promise<AnsibleConfig | null> {
   const above = [dirname(inventory)];
   while (above.length <= maxParentLevels && dirname(above.at(-1) ?? "") !== above.at(-1))
     above.push(dirname(above.at(-1) ?? ""));
   for (const directory of above) {
     const file = join(directory, "ansible.cfg");
-    if ((await isExistingFile(file)) && !(await isWorldWritable(directory))) return readAnsibleConfig(file);
+    if ((await isExistingFile(file)) && !(await isWorldWritable(directory))) return readAnsibleConfig(file, encoding);
   }
   for (const file of [join(homedir(), ".ansible.cfg"), "/etc/ansible/ansible.cfg"])
-    if (await isExistingFile(file)) return readAnsibleConfig(file);
+    if (await isExistingFile(file)) return readAnsibleConfig(file, encoding);
   return null;
 }
 
 /** Reads an ansible.cfg. Rejects if the file cannot be read. */
-export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
-  const settings = parseSettings((await readFileBytes(file, maxConfigBytes)).toString("utf8"));
+export async function readAnsibleConfig(file: string, encoding: string): Promise<AnsibleConfig> {
+  const settings = parseSettings(decodeText(await readFileBytes(file, maxConfigBytes), file, encoding).text);
   const variables = new Map<string, AnsibleValue>();
   for (const [name, variable] of Object.entries(variablesBySetting)) {
     const found = settings.get(name);
@@ -92,10 +93,7 @@ interface Setting {
 function parseSettings(text: string): ReadonlyMap<string, Setting> {
   const found = new Map<string, Setting>();
   let section = "";
-  for (const [index, raw] of text
-    .replace(/^\ufeff/, "")
-    .split(/\r?\n/)
-    .entries()) {
+  for (const [index, raw] of text.split(/\r?\n/).entries()) {
     const line = raw.replace(/(?:^|\s);.*$/, "").trimEnd();
     if (line.trim() === "" || line.trimStart().startsWith("#")) continue;
     const head = /^\[([^\]]+)\]/.exec(line)?.[1];

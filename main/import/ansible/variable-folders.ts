@@ -3,10 +3,12 @@ import { extname, join } from "node:path";
 import { isSeq } from "yaml";
 import type { ImportProblem } from "../../../contract/model/hosts";
 import { runFileOperationWithTimeout } from "../../files/directory-queue";
+import { decodeText } from "../../files/decode-text";
 import { readRegularFile } from "../../files/regular-file";
 import type { GroupAndHostVars } from "./inventory";
 import type { AnsibleValue, AnsibleVariables } from "./value";
 import { createImportProblem } from "../parse-result";
+import { describeReadError } from "../read-file";
 import { importCostPerVariable, ImportLimitError, type ImportWorkLimit } from "../budget";
 import { maxYamlBytes, readYaml, type YamlFile } from "../yaml-reader";
 
@@ -34,8 +36,9 @@ export async function readGroupAndHostVars(
   groups: readonly string[],
   hosts: readonly string[],
   budget: ImportWorkLimit,
+  encoding: string,
 ): Promise<GroupAndHostVarsResult> {
-  const reader = createReader(budget);
+  const reader = createReader(budget, encoding);
   const ofGroups = await reader.folder(join(directory, "group_vars"), groups);
   const ofHosts = await reader.folder(join(directory, "host_vars"), hosts);
   const { unsure: unsureGroups, found: groupVariables } = ofGroups;
@@ -67,7 +70,7 @@ interface Reader {
   readonly sealed: ImportProblem[];
 }
 
-function createReader(budget: ImportWorkLimit): Reader {
+function createReader(budget: ImportWorkLimit, encoding: string): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
   /**
@@ -108,9 +111,7 @@ function createReader(budget: ImportWorkLimit): Reader {
       return await work();
     } catch (error) {
       if (error instanceof ImportLimitError) throw error;
-      unreadable.push(
-        createImportProblem({ file, line: null }, "import/unreadable", { problem: (error as Error).message }),
-      );
+      unreadable.push(describeReadError(file, error));
       return otherwise;
     }
   }
@@ -125,12 +126,7 @@ function createReader(budget: ImportWorkLimit): Reader {
       return new Map();
     }
     leftBytes -= found.bytes.length;
-    // Reject invalid UTF-8, because replacing the bad bytes would silently change names.
-    const text = decodeUtf8(found.bytes);
-    if (text === null) {
-      unreadable.push(createImportProblem(filePosition, "import/not-text"));
-      return new Map();
-    }
+    const { text } = decodeText(found.bytes, file, encoding);
     if (text.startsWith("$ANSIBLE_VAULT;")) {
       sealed.push(createImportProblem({ file, line: null }, "import/file-sealed"));
       return new Map();
@@ -196,15 +192,5 @@ async function listDirectory(path: string): Promise<readonly string[]> {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return [];
     throw error;
-  }
-}
-
-/** Decodes UTF-8. Returns null if the bytes are not valid UTF-8. */
-function decodeUtf8(bytes: Buffer): string | null {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    // The decoder threw because the bytes are not valid UTF-8.
-    return null;
   }
 }

@@ -2,9 +2,9 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { ImportProblem } from "../../../contract/model/hosts";
+import { decodeText } from "../../files/decode-text";
 import { maxUnpackedBytes, unpackArchive } from "../archive";
 import { ImportLimitError } from "../budget";
-import { decodeText } from "../decode";
 import { readImportFile } from "../read-file";
 import type { ClientFile } from "./connection";
 
@@ -17,7 +17,7 @@ export interface ClientFiles {
   readonly unreadable: ImportProblem[];
 }
 
-export async function readClientDirectory(root: string): Promise<ClientFiles> {
+export async function readClientDirectory(root: string, encoding: string): Promise<ClientFiles> {
   const found: ClientFiles = { files: [], unreadable: [] };
   let [entryCount, textLength] = [0, 0];
   const folders: (readonly string[])[] = [[]];
@@ -34,23 +34,32 @@ export async function readClientDirectory(root: string): Promise<ClientFiles> {
       if (entry.isDirectory()) folders.push([...folder, name]);
       // PuTTY's session files have no extension.
       else if (folder.length === 0 || sessionFileName.test(name)) {
-        const content = await readImportFile(file);
-        if (content.kind === "refused" && sessionFileName.test(name)) found.unreadable.push(content.problem);
+        const content = await readImportFile(file, encoding);
+        if (content.kind === "refused" && mayBeSession(name, content.problem)) found.unreadable.push(content.problem);
         if (content.kind !== "text") continue;
         textLength += content.text.length;
-        found.files.push({ at: { file, line: null }, name, folder, text: content.text });
+        found.files.push({ at: { file, line: null }, name, folder, text: content.text, encoding });
       }
     }
   }
   return found;
 }
 
-export function readClientArchive(bytes: Buffer, path: string): readonly ClientFile[] {
-  return Object.entries(unpackArchive(bytes, sessionFileName)).map(([stored, content]) => {
-    // Xshell writes names in the computer's code page, which the library returns as Latin-1.
-    const inner = /[\u0100-\uffff]/.test(stored) ? stored : (decodeText(Buffer.from(stored, "latin1"))?.text ?? stored);
-    const folder = inner.split(/[\\/]/);
-    const text = decodeText(Buffer.from(content))?.text ?? "";
-    return { at: { file: `${path}/${inner}`, line: null }, name: folder.pop() ?? "", folder, text };
+/** PuTTY's files are known only by their text, so one that cannot be decoded may be a session. */
+function mayBeSession(name: string, { what }: ImportProblem): boolean {
+  return sessionFileName.test(name) || what.code === "import/not-text";
+}
+
+export function readClientArchive(bytes: Buffer, path: string, encoding: string): readonly ClientFile[] {
+  const entries = Object.entries(unpackArchive(bytes, sessionFileName));
+  // Xshell writes names in the computer's code page. The library returns each byte of such a name as one character, so
+  // the name is not in the archive as UTF-8.
+  const sample = entries.find(([name]) => /\P{ASCII}/u.test(name))?.[0];
+  const areNamesDecoded = sample === undefined || bytes.includes(sample);
+  return entries.map(([stored, content]) => {
+    const inner = areNamesDecoded ? stored : decodeText(Buffer.from(stored, "latin1"), path, encoding).text;
+    const [file, folder] = [`${path}/${inner}`, inner.split(/[\\/]/)];
+    const { text } = decodeText(content, file, encoding);
+    return { at: { file, line: null }, name: folder.pop() ?? "", folder, text, encoding };
   });
 }

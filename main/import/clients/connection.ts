@@ -31,6 +31,8 @@ export interface ClientFile {
   /** The folders between the imported directory or archive and the file. */
   readonly folder: readonly string[];
   readonly text: string;
+  /** The encoding of the bytes that the text holds as `%XX`. */
+  readonly encoding: string;
 }
 
 export interface ClientReader {

@@ -8,7 +8,7 @@ const puttyJumpMethod = "6";
 /** A portable KiTTY writes `HostName\192.0.2.7\`, with percent escapes in the value. */
 function convertPortableSession(file: ClientFile): ClientFile {
   const toAssignment = (_line: string, key: string, value: string): string =>
-    `${key}=${decodePercentEscapes(value).replace(/[\r\n]/g, " ")}`;
+    `${key}=${decodePercentEscapes(value, file).replace(/[\r\n]/g, " ")}`;
   return { ...file, text: file.text.replace(/^(\w+)\\(.*)\\$/gm, toAssignment) };
 }
 
@@ -23,7 +23,7 @@ export const putty: ClientReader = {
         const get = openSection(section);
         return name === undefined || get("HostName") === ""
           ? []
-          : [{ at: section.at, name: decodePercentEscapes(name), get }];
+          : [{ at: section.at, name: decodePercentEscapes(name, file), get }];
       }),
     );
     const names = new Set(sessions.map(({ name }) => name));
@@ -48,25 +48,27 @@ export const winScp: ClientReader = {
   entry: /^"?HostName"?=/gm,
   signature: /^\[(?:HKEY_.{1,200}\\WinSCP 2\\)?Sessions\\/m,
   read: (files) =>
-    files.flatMap(parseSections).flatMap((section) => {
-      const path = /(?:^|WinSCP 2\\)Sessions\\([^\\]+)$/.exec(section.name)?.[1];
-      const get = (key: string): string => decodePercentEscapes(openSection(section)(key));
-      if (path === undefined || path === "Default%20Settings" || isOn(get("IsWorkspace"))) return [];
-      const readEndpoint = (prefix: string) => ({
-        host: get(`${prefix}HostName`),
-        port: get(`${prefix}PortNumber`),
-        user: get(`${prefix}UserName`),
-      });
-      return {
-        at: section.at,
-        ...splitSessionPath(decodePercentEscapes(path)),
-        ...readEndpoint(""),
-        protocol: winScpProtocols[Number(get("FSProtocol"))] ?? get("FSProtocol"),
-        keyPath: get("PublicKeyFile"),
-        hops: isOn(get("Tunnel")) ? [readEndpoint("Tunnel")] : [],
-        hasProxy: isOn(get("ProxyMethod")),
-      };
-    }),
+    files.flatMap((file) =>
+      parseSections(file).flatMap((section) => {
+        const path = /(?:^|WinSCP 2\\)Sessions\\([^\\]+)$/.exec(section.name)?.[1];
+        const get = (key: string): string => decodePercentEscapes(openSection(section)(key), file);
+        if (path === undefined || path === "Default%20Settings" || isOn(get("IsWorkspace"))) return [];
+        const readEndpoint = (prefix: string) => ({
+          host: get(`${prefix}HostName`),
+          port: get(`${prefix}PortNumber`),
+          user: get(`${prefix}UserName`),
+        });
+        return {
+          at: section.at,
+          ...splitSessionPath(decodePercentEscapes(path, file)),
+          ...readEndpoint(""),
+          protocol: winScpProtocols[Number(get("FSProtocol"))] ?? get("FSProtocol"),
+          keyPath: get("PublicKeyFile"),
+          hops: isOn(get("Tunnel")) ? [readEndpoint("Tunnel")] : [],
+          hasProxy: isOn(get("ProxyMethod")),
+        };
+      }),
+    ),
 };
 
 const mobaXtermProtocols = ["SSH", "Telnet", "Rsh", "XDMCP", "RDP", "VNC", "FTP", "SFTP", "Serial"];

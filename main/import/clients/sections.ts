@@ -1,5 +1,5 @@
 // Parses INI files and exports of the Windows registry, which share their layout.
-import { decodeText } from "../decode";
+import { decodeText } from "../../files/decode-text";
 import type { FilePosition } from "../parse-result";
 import type { ClientFile } from "./connection";
 
@@ -37,11 +37,10 @@ export function openSection(section: Section | undefined): (key: string) => stri
   return (key) => section?.entries.findLast((entry) => entry.key === key)?.value ?? "";
 }
 
-/** Decodes `%XX` escapes, whose bytes are UTF-8 or in the code page of the computer that saved them. */
-export function decodePercentEscapes(text: string): string {
-  if (!text.includes("%")) return text;
-  const bytes = Buffer.from(text)
-    .toString("latin1")
-    .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
-  return decodeText(Buffer.from(bytes, "latin1"))?.text ?? text;
+/** Decodes `%XX` escapes. The second byte of a character may be a letter, so each run of ASCII is decoded as a whole. */
+export function decodePercentEscapes(text: string, { at, encoding }: ClientFile): string {
+  return text.replace(/\p{ASCII}+/gu, (run) => {
+    const bytes = run.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+    return /\P{ASCII}/u.test(bytes) ? decodeText(Buffer.from(bytes, "latin1"), at.file, encoding).text : bytes;
+  });
 }

@@ -10,7 +10,7 @@ export interface LocalEnvironment {
   readonly platform?: NodeJS.Platform;
 }
 
-function isWindows({ platform = process.platform }: LocalEnvironment): boolean {
+export function isWindows({ platform = process.platform }: LocalEnvironment): boolean {
   return platform === "win32";
 }
 
@@ -54,13 +54,4 @@ export function getDefaultAgentSocket(desktop: LocalEnvironment): string | null 
  */
 export function normaliseAgentPath(path: string, desktop: LocalEnvironment): string {
   return isWindows(desktop) ? path.replace(/^[\\/]{1,2}\.[\\/]pipe[\\/]/i, "\\\\.\\pipe\\") : path;
-}
-
-/**
- * Decodes the contents of an ssh_config file. On Windows, it accepts a byte order mark and UTF-16, which Notepad and
- * PowerShell write. Elsewhere the file is read as plain UTF-8.
- */
-export function decodeConfigText(bytes: Buffer, desktop: LocalEnvironment): string {
-  if (!isWindows(desktop)) return bytes.toString("utf8");
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/^\uFEFF/, "");
 }

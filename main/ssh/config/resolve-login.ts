@@ -146,6 +146,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
   const jumps = isDirect ? [] : resolveJumpHosts(config, jump, jumpAt, context.below);
   return {
     host: login.host,
+    configName: login.host,
     hostName,
     port,
     user,

@@ -46,8 +46,10 @@ export interface ProxyCommand {
 
 /** A login with all its ssh_config settings applied, as `ssh -G` would print them. */
 export interface ResolvedLogin {
-  /** The host as the user entered it: an alias, a host name or an address. */
+  /** What messages call the host. For a saved host, the pool puts its name here. */
   readonly host: string;
+  /** The alias, host name or address that selects the blocks of ssh_config. */
+  readonly configName: string;
   readonly hostName: string;
   readonly port: number;
   readonly user: string;

@@ -3,7 +3,7 @@ import { readFileBytes, readRegularFile } from "../../files/regular-file";
 import { getErrorText, SshError } from "../ssh-error";
 import { parseConfigLine, type ConfigLine } from "./config-line";
 import { expandGlob } from "./file-pattern";
-import { decodeConfigText, expandHome, getSystemSshPath, type LocalEnvironment } from "./local-environment";
+import { expandHome, getSystemSshPath, isWindows, type LocalEnvironment } from "./local-environment";
 import { parseMatchCriteria, type SshMatchCriterion } from "./match-criteria";
 import { validateConfigLine, type SshConfigProblem } from "./setting-problem";
 
@@ -238,11 +238,22 @@ async function readConfigText(file: string, { isOwned, desktop }: ReadContext): 
     const hasUnsafePermissions = own !== undefined && ((uid !== 0 && uid !== own) || (mode & 0o022) !== 0);
     return isOwned && hasUnsafePermissions && found.bytes.length > 0
       ? createInvalidEntry(fileLocation, "ssh/config.others-write")
-      : decodeConfigText(found.bytes, desktop);
+      : await decodeConfigText(found.bytes, file, desktop);
   } catch (error) {
     const isAbsent = ["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "");
     return isAbsent ? "" : createInvalidEntry(fileLocation, getErrorText(error));
   }
+}
+
+/** Like ssh, accepts any bytes, as in a comment. Only OpenSSH for Windows honours a byte order mark. */
+async function decodeConfigText(
+  bytes: Buffer,
+  file: string,
+  desktop: LocalEnvironment,
+): Promise<string | InvalidConfigEntry> {
+  if (isWindows(desktop)) return (await import("@exodus/bytes/encoding.js")).legacyHookDecode(bytes);
+  const isUtf16 = ["fffe", "feff"].includes(bytes.toString("hex", 0, 2));
+  return isUtf16 ? createInvalidEntry({ file, line: null }, "ssh/config.utf-16") : bytes.toString("utf8");
 }
 
 /**

@@ -39,7 +39,7 @@ export function buildControlMasterConfig(
   hops: readonly ResolvedLogin[],
   configFiles: readonly string[],
 ): string {
-  const jumps = hops.map(({ host: hop, strictHostKeyChecking }) => [
+  const jumps = hops.map(({ configName: hop, strictHostKeyChecking }) => [
     `Host ${validateHostName(hop)}`,
     `  StrictHostKeyChecking ${strictHostKeyChecking}`,
   ]);

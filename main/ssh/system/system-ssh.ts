@@ -223,10 +223,10 @@ async function openMaster(
   trackMaster: (exited: Promise<void>) => void,
 ): Promise<SshConnection> {
   const configPath = join(directory, "config");
-  await writeFile(configPath, buildControlMasterConfig(resolved.host, resolved.jumps, deps.configFiles), {
+  await writeFile(configPath, buildControlMasterConfig(resolved.configName, resolved.jumps, deps.configFiles), {
     mode: 0o600,
   });
-  const loginArgs = buildLoginArgs(login, resolved.host);
+  const loginArgs = buildLoginArgs(login, resolved.configName);
   const result = await runSsh(["-F", configPath, "-G", ...loginArgs], deps.environment, sshQueryTimeoutMs);
   if (result === null) throw new SshError("deadline", resolved.host, { deadlineMs: sshQueryTimeoutMs });
   if (result.code !== 0) throw parseSshError(result.stderr, resolved);

@@ -22,7 +22,7 @@ import type {
   ImportPreview,
   ImportProblem,
 } from "../../../contract/model/hosts";
-import { importFormats } from "../../../contract/model/choices";
+import { importFormats, textEncodings, type TextEncoding } from "../../../contract/model/choices";
 import type { RequestInput } from "../../../contract/ipc/channels";
 import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
@@ -32,7 +32,7 @@ import { ImportColumnMapper } from "./import-columns";
 import { countImportChanges, formatSshLogin } from "./import-hosts-model";
 import { ImportSheetChooser, listReadSheets } from "./import-sheets";
 
-type ImportChoices = Omit<RequestInput<"hosts:preview-import">, "format">;
+type ImportChoices = Partial<RequestInput<"hosts:preview-import">>;
 
 /** The dialog for importing hosts from a file. It shows a preview and changes nothing until the user accepts it. */
 export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
@@ -57,10 +57,12 @@ export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; reado
 function ImportForm(): ReactElement {
   const { t, translateMessage } = useTranslator();
   const [format, setFormat] = useState("");
+  const [encoding, setEncoding] = useState<TextEncoding>("UTF-8");
   const [preview, setPreview] = useState<ImportPreview | null>(null);
   const [outcome, setOutcome] = useState<ImportOutcome | null>(null);
   const [refusal, setRefusal] = useState<Message | null>(null);
   const [work, setWork] = useState<"reading" | "accepting" | null>(null);
+  const selectedFormat = format === "" ? null : (format as ImportFormat);
   const chooser = useRef<HTMLButtonElement>(null);
   // When loading ends, move the focus back to the button that chooses a file. The button loses focus while it is
   // loading, which would leave keyboard users without a position.
@@ -70,16 +72,16 @@ function ImportForm(): ReactElement {
 
   /**
    * Opens the file dialog and previews the hosts in the chosen file. With `isSameFile`, rereads the current file
-   * with other columns or sheets instead.
+   * with other columns, sheets or another encoding instead.
    */
   async function choose(choices: ImportChoices = {}): Promise<void> {
     // Show the loading state when a file is being chosen, but not when only the column mapping changes. The loading
     // state would take the focus away from the drop-down that the user is editing.
     if (!choices.isSameFile) setWork("reading");
     setRefusal(null);
-    const selectedFormat = format === "" ? null : (format as ImportFormat);
     const found = await request("hosts:preview-import", {
       format: choices.isSameFile ? null : selectedFormat,
+      encoding,
       ...choices,
     });
     setWork(null);
@@ -88,6 +90,11 @@ function ImportForm(): ReactElement {
     if (found.value === null) return;
     setOutcome(null);
     setPreview(found.value);
+  }
+
+  function changeEncoding(chosen: TextEncoding): void {
+    setEncoding(chosen);
+    if (preview !== null) void choose({ format: selectedFormat, encoding: chosen, isSameFile: true });
   }
 
   async function accept(importId: string): Promise<void> {
@@ -114,6 +121,12 @@ function ImportForm(): ReactElement {
             { value: "", label: t("ui/import.format-any") },
             ...importFormats.map((value) => ({ value, label: t(`ui/import.format.${value}`) })),
           ]}
+        />
+        <NativeSelect
+          label={t("ui/import.encoding")}
+          value={encoding}
+          onChange={(event) => changeEncoding(event.currentTarget.value as TextEncoding)}
+          data={textEncodings}
         />
         <Button
           ref={chooser}

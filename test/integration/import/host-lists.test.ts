@@ -34,17 +34,36 @@ describe("importing a table", () => {
     },
   );
 
+  const encodeList = (group, encoding, options) =>
+    iconv.encode(`name,ip,port,user,group\r\n${row},${group}\r\n`, encoding, options);
+
   it.each([
-    ["GBK", iconv.encode(`主机名,IP地址,端口,用户名,分组\n${row},核心库\n`, "gbk"), "核心库"],
-    [
-      "UTF-16LE",
-      iconv.encode(`主机名,IP地址,端口,用户名,分组\r\n${row},核心库\r\n`, "utf16-le", { addBOM: true }),
-      "核心库",
-    ],
-    ["UTF-16BE", iconv.encode(`name,ip,port,user,group\n${row},Data Lake\n`, "utf16-be"), "Data Lake"],
-    ["Windows-1252", iconv.encode(`name,ip,port,user,group\n${row},München Süd\n`, "win1252"), "München Süd"],
-  ])("reads the encoding %s", async (encoding, bytes, group) => {
-    expect(await read({ "list.csv": bytes })).toMatchObject({ encoding, hosts: [`${one[0]}[${group}]`], errors: [] });
+    ["GBK", "訂單"],
+    ["Big5", "訂單"],
+    ["Shift_JIS", "本番"],
+    ["windows-1252", "Produção Größe €"],
+    ["UTF-16BE", "Data Lake"],
+  ])("reads %s only with --encoding", async (encoding, group) => {
+    const files = { "list.csv": encodeList(group, encoding) };
+    expect(await read(files)).toMatchObject({ hosts: [], errors: ["not-text"] });
+    expect(await read(files, { encoding })).toMatchObject({ encoding, hosts: [`${one[0]}[${group}]`], errors: [] });
+  });
+
+  it.each(["UTF-8", "UTF-16LE", "UTF-16BE"])(
+    "follows the byte order mark of %s, whatever --encoding says",
+    async (encoding) => {
+      const files = { "list.csv": encodeList("核心库", encoding, { addBOM: true }) };
+      for (const choices of [{}, { encoding: "windows-1252" }])
+        expect(await read(files, choices)).toMatchObject({ encoding, hosts: [`${one[0]}[核心库]`], errors: [] });
+    },
+  );
+
+  it("refuses a file with one invalid byte, and names the file and its encoding", async () => {
+    const bytes = Buffer.concat([encodeList("db", "UTF-8", { addBOM: true }), Buffer.of(0xe7)]);
+    const { found } = await read({ "list.csv": bytes }, { encoding: "GBK" });
+    expect(found.unreadable).toMatchObject([
+      { file: expect.stringMatching(/list\.csv$/), what: { code: "import/not-text", facts: { encoding: "UTF-8" } } },
+    ]);
   });
 
   it.each([

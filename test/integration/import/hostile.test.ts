@@ -22,7 +22,7 @@ function put(name: string, text: string | Buffer): string {
 
 async function read(path: string): Promise<ParsedHosts> {
   return (
-    await readHostsFromFile(path, null, { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) })
+    await readHostsFromFile(path, {}, { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) })
   ).found;
 }
 const codes = (found: ParsedHosts): readonly string[] => found.unreadable.map(({ what }) => what.code);

@@ -31,7 +31,7 @@ async function read(name: string, text: string | Buffer): Promise<ParsedHosts> {
     path: join(directory, "config"),
     read: () => Promise.resolve({ hosts: ["one", "two"].map(known), refused: [] }),
   };
-  return (await readHostsFromFile(put(name, text), null, own)).found;
+  return (await readHostsFromFile(put(name, text), {}, own)).found;
 }
 
 const logins = (found: ParsedHosts): object => Object.fromEntries(found.hosts.map(({ name, login }) => [name, login]));
@@ -118,9 +118,9 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
       db2: { host: "db2", user: "ops", identityFile },
     });
     const own = { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) };
-    expect((await readHostsFromFile(config, null, own)).found).toEqual(found);
+    expect((await readHostsFromFile(config, {}, own)).found).toEqual(found);
     put("ansible.cfg", "[defaults]\nremote_user = root\n");
-    expect(describeOutput((await readHostsFromFile(config, null, own)).found.unreadable)).toEqual([
+    expect(describeOutput((await readHostsFromFile(config, {}, own)).found.unreadable)).toEqual([
       [null, "import/config-no-inventory"],
     ]);
   });
@@ -135,7 +135,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
       "db:\n  hosts:\n    db1:\n      ansible_host: 198.51.100.11\n    db2:2300:\nweb:\n  hosts:\n    web1:\n",
     );
     const own = { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) };
-    const { found } = await readHostsFromFile(config, null, own);
+    const { found } = await readHostsFromFile(config, {}, own);
     expect([found.unreadable, found.notTaken, found.isPartial]).toEqual([[], [], false]);
     expect(logins(found)).toEqual({
       db1: { host: "198.51.100.11", user: "dba" },
@@ -144,7 +144,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     });
     expect(new Set(found.hosts.map(({ source }) => source))).toEqual(new Set([config]));
     rmSync(join(directory, "base/hosts"));
-    expect((await readHostsFromFile(config, null, own)).found).toMatchObject({
+    expect((await readHostsFromFile(config, {}, own)).found).toMatchObject({
       hosts: [{ name: "db1" }, { name: "db2" }, { name: "web1" }],
       isPartial: true,
       unreadable: [{ file: join(directory, "base/hosts"), what: { code: "import/no-file" } }],
@@ -262,7 +262,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     expect([found.hosts, found.unreadHosts]).toEqual([[], ["a"]]);
     expect(found.unreadable.map(({ file, what }) => [file.slice(directory.length), what.code])).toEqual([
       ["/group_vars/db.yml", "import/not-text"],
-      ["/host_vars/a.yml", "import/unreadable"],
+      ["/host_vars/a.yml", "import/no-file"],
     ]);
   });
 
@@ -271,7 +271,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     chmodSync(program, 0o755);
     const own = { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) };
     const codeOf = async (path: string): Promise<string> =>
-      (await readHostsFromFile(path, null, own)).found.unreadable.map(({ what }) => what.code).join();
+      (await readHostsFromFile(path, {}, own)).found.unreadable.map(({ what }) => what.code).join();
     expect(await codeOf(program)).toBe("import/is-program");
     expect(await codeOf(directory)).toBe("import/is-program");
     expect(await codeOf(join(directory, "none"))).toBe("import/no-file");

@@ -26,6 +26,7 @@ describe("the connections of an SSH client", () => {
           `Windows Registry Editor Version 5.00\n\n${puttyKey}\\Default%20Settings]\n"HostName"=""\n${puttyKey}\\gate]\n"HostName"="hop@gate.test"\n"PortNumber"=dword:000007e6\n${puttyKey}\\%D6%F7%20pg1]\n"HostName"="192.0.2.7"\n"UserName"="dba"\n"PortNumber"=dword:00000898\n"ProxyMethod"=dword:00000006\n"ProxyHost"="gate"\n"ProxyPassword"="s3cret"\n`,
         ),
       },
+      "GBK",
     ],
     ["putty", [login], { "x/pg1": "HostName=192.0.2.7\nPortNumber=2200\nTerminalSpeed=38400,38400\nUserName=dba\n" }],
     [
@@ -37,6 +38,7 @@ describe("the connections of an SSH client", () => {
           "gbk",
         ),
       },
+      "GBK",
     ],
     [
       "putty",
@@ -166,10 +168,28 @@ describe("the connections of an SSH client", () => {
       },
     ],
     ["xshell", [`a/${login}[a]`, `b/${login}[b]`], { "x/a/pg1.xsh": toXsh(""), "x/b/pg1.xsh": toXsh("") }],
-  ])("are read as %s: %j", async (format, hosts, files) => {
-    const result = await read(files, { path: "x" });
+  ])("are read as %s: %j", async (format, hosts, files, encoding = "UTF-8") => {
+    const result = await read(files, { path: "x", encoding });
     expect(result).toMatchObject({ format, hosts, errors: [] });
     expect(JSON.stringify(result)).not.toContain("s3cret");
+    if (encoding !== "UTF-8")
+      expect(await read(files, { path: "x" })).toMatchObject({ hosts: [], errors: ["not-text"] });
+  });
+
+  it("decodes the names in an archive unless they are in UTF-8", async () => {
+    const archive = Buffer.from(zipSync({ "Xshell/????/pg1.xsh": toXsh("") }));
+    const name = iconv.encode("生产", "gbk").toString("latin1");
+    const x = Buffer.from(archive.toString("latin1").replaceAll("????", name), "latin1");
+    expect(await read({ x })).toMatchObject({ hosts: [], errors: ["not-text"] });
+    expect(await read({ x }, { encoding: "GBK" })).toMatchObject({ hosts: [`${login}[生产]`], errors: [] });
+    const marked = zipSync({ "Xshell/Produção/pg1.xsh": toXsh("") });
+    expect(await read({ x: marked }, { encoding: "GBK" })).toMatchObject({ hosts: [`${login}[Produção]`], errors: [] });
+  });
+
+  it("reports a session of PuTTY that it cannot decode", async () => {
+    const session = "HostName=192.0.2.7\nPortNumber=2200\nTerminalSpeed=38400,38400\nUserName=dba\n";
+    const files = { "x/pg1": session, "x/pg2": Buffer.from(`${session}WinTitle=Größe\n`, "latin1") };
+    expect(await read(files, { path: "x" })).toMatchObject({ hosts: [login], errors: ["not-text"] });
   });
 
   it.each([

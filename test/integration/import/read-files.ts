@@ -8,7 +8,7 @@ const root = mkdtempSync(join(tmpdir(), "evenkeel-lists-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** Writes files into a new directory and imports `path` from it. Each host becomes `name=user@host:port[groups]`. */
-export async function read(files, { path = Object.keys(files)[0], columns = [], sheets = [] } = {}) {
+export async function read(files, { path = Object.keys(files)[0], ...choices } = {}) {
   const directory = mkdtempSync(join(root, "case-"));
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
@@ -18,7 +18,7 @@ export async function read(files, { path = Object.keys(files)[0], columns = [], 
     path: relative(".", join(directory, "config")),
     read: () => Promise.resolve({ hosts: [{ alias: "a" }], refused: [] }),
   };
-  const { format, encoding, found } = await readHostsFromFile(join(directory, path), null, own, columns, sheets);
+  const { format, encoding, found } = await readHostsFromFile(join(directory, path), choices, own);
   const hosts = found.hosts.map(
     ({ name, login: { user, host, port, jump }, groups }) =>
       `${name}=${user ? `${user}@` : ""}${host}${port ? `:${port}` : ""}${jump ? ` via ${jump}` : ""}${groups.length > 0 ? `[${groups}]` : ""}`,

@@ -59,7 +59,7 @@ describe("ssh_config", () => {
     const login = { host, alias: "p1" };
     const resolved = await resolve(text, login);
     expect(resolved).toMatchObject({ hostName: "10.0.0.1", user: "ops" });
-    const args = ["-F", join(directory, "config"), "-G", ...buildLoginArgs(login, resolved.host)];
+    const args = ["-F", join(directory, "config"), "-G", ...buildLoginArgs(login, resolved.configName)];
     const lines = execFileSync("ssh", args, { encoding: "utf8", stdio: "pipe" }).split("\n");
     expect(lines).toEqual(expect.arrayContaining(["hostname 10.0.0.1", "user ops"]));
   });
@@ -94,6 +94,10 @@ describe("ssh_config", () => {
     });
     const mark = refused(1, "ssh/config.byte-order-mark", {});
     expect(await summarize(`\ufeff${web}Host db1\n`)).toEqual({ db1: mark });
+    writeFileSync(join(directory, "more.d", "wide"), "\ufeffUser ops\r\nPort 2222\r\n", "utf16le");
+    expect((await summarize(`${web}Host db1\n  Include ${directory}/more.d/wide\n`)).db1).toMatchObject({
+      problem: "ssh/config.utf-16",
+    });
     // Including a file that other users can write would let them control the login.
     writeFileSync(join(directory, "more.d", "theirs"), "User theirs\n", { mode: 0o666 });
     chmodSync(join(directory, "more.d", "theirs"), 0o666);

@@ -36,6 +36,7 @@ it.each([
   ["*:*:*:x", { kind: "sudo-password" }, "not answered"],
   ["*:sudo:*:s", { kind: "sudo-password" }, "s"],
   ["*:*:*:x", { kind: "password" }, "not answered"],
+  [Buffer.from("*:*:*:Größe", "latin1"), {}, "alerts/password-file-not-text"],
   ["only a password", {}, "alerts/password-line-invalid"],
 ])("the password file %j responds to the prompt %j with %j", async (text, question, expected) => {
   expect(await ask(text, question)).toBe(expected);

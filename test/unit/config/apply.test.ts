@@ -4,6 +4,7 @@ import { expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { buildJsonSchema, parseConfig } from "../../../main/config/schema";
 import { parseConfigFile } from "../../../main/config/yaml-file";
+import { decodeText } from "../../../main/files/decode-text";
 import { openFixture, releases } from "../upgrade/fixture";
 import { runCommand } from "../../../main/cli/command";
 
@@ -231,13 +232,26 @@ it.each([
   ["UTF-16", Buffer.from(`\uFEFF${full}`, "utf16le")],
   ["a merge key", Buffer.from(`---\n${full.replace("kind: webhook", "<<: {kind: webhook}")}...\n`)],
 ])("reads a file with %s", (_form, bytes) => {
-  expect(parseConfig(parseConfigFile(bytes).document)).toEqual(
-    parseConfig(parseConfigFile(Buffer.from(full)).document),
-  );
+  const { text } = decodeText(bytes, "evenkeel.yaml");
+  expect(parseConfig(parseConfigFile(text).document)).toEqual(parseConfig(parseConfigFile(full).document));
+});
+
+it("guesses no encoding, and names the limit of a file's size", async () => {
+  const { apply, exportText, work } = openInstallation();
+  const text = `${bare}    windows:\n      - {at: 2:00, time-zone: UTC, for: 2h, reason: Produção}\n`;
+  const refusal = (pattern) => ({ code: 3, out: expect.stringMatching(pattern) });
+  expect(await apply(Buffer.from(text, "latin1"))).toMatchObject(refusal(/evenkeel.yaml is not UTF-8.*--encoding/s));
+  expect(await apply(text, "--encoding", "klingon")).toMatchObject(refusal(/--encoding.*windows-1252/s));
+  expect(await apply(`${bare}#${" ".repeat(4 * 2 ** 20)}`)).toMatchObject(refusal(/larger than 4(\.0)? MiB/));
+  writeFileSync(join(work, "commands/fence"), "echo Größe", "latin1");
+  expect(await apply(full)).toMatchObject(refusal(/commands\/fence is not UTF-8/));
+
+  expect(await apply(Buffer.from(text, "latin1"), "--encoding", "cp1252")).toMatchObject({ code: 0 });
+  expect(await exportText()).toContain("Produção");
 });
 
 it("the manual's example is valid, and the shipped schema is current", () => {
   const [, example] = /```yaml\n([^]*?)```/.exec(readFileSync("docs/configuration.md", "utf8"));
-  expect(parseConfig(parseConfigFile(Buffer.from(example)).document).clusters).toHaveProperty("orders");
+  expect(parseConfig(parseConfigFile(example).document).clusters).toHaveProperty("orders");
   expect(JSON.parse(readFileSync("packaging/evenkeel.schema.json", "utf8"))).toEqual(buildJsonSchema());
 });
