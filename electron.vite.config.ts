@@ -46,7 +46,8 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
 
 export default defineConfig({
   main: {
-    define: { EVENKEEL_COMMIT: JSON.stringify(readCommit()) },
+    // Without NODE_ENV, reports would be rendered with the slow development build of React.
+    define: { EVENKEEL_COMMIT: JSON.stringify(readCommit()), "process.env.NODE_ENV": '"production"' },
     plugins: [withoutNativeHelpers, inlineScripts, completeLicences],
     build: bundle(
       {

@@ -2,13 +2,9 @@ import type { Catalogue, Language, MessageCode } from "../../contract/i18n/messa
 import { getShownIncidentState, joinClauses } from "../../contract/logic/statements/incident";
 import { formatNameList } from "../../contract/logic/verdicts";
 import type { IncidentDetails, IncidentEntry, IncidentStatement } from "../../contract/model/history/incident";
-import { type ActivityDocument, type TextTable, buildActivityDocument } from "../load/activity-document";
-import { renderHeading } from "../report/first-page/html";
+import { type ActivityDocument, buildActivityDocument } from "../load/activity-document";
 import { createReportFormatter } from "../report/formatter";
-import { escapeHtml, renderHtmlDocument } from "../report/html-page";
 import { escapeMarkdown, formatMarkdownTable } from "../report/markdown-text";
-import { drawIncidentCharts } from "./charts";
-import { buildIncidentHeading } from "./heading";
 
 interface DocumentRow {
   readonly label: string;
@@ -26,7 +22,7 @@ export interface IncidentDocument {
   readonly activity: (ActivityDocument & { readonly heading: string }) | undefined;
 }
 
-interface ReaderLocale {
+export interface ReaderLocale {
   readonly language: Language;
   readonly timeZone: string;
 }
@@ -100,43 +96,6 @@ export function buildIncidentDocument(
     },
   };
 }
-
-export function renderIncidentHtml(details: IncidentDetails, catalogue: Catalogue, locale: ReaderLocale): string {
-  const { title, subtitle, headline, sections, activity } = buildIncidentDocument(details, catalogue, locale);
-  const formatter = createReportFormatter(locale, catalogue);
-  const renderRow = ({ label, text, quoted }: DocumentRow): string =>
-    `<tr>${label === "" ? "" : `<th>${escapeHtml(label)}</th>`}<td>${escapeHtml(text)}${quoted === undefined ? "" : `<pre>${escapeHtml(quoted)}</pre>`}</td></tr>`;
-  return renderHtmlDocument(
-    locale.language,
-    title,
-    [
-      renderHeading(buildIncidentHeading(formatter, details, headline)),
-      drawIncidentCharts(details, formatter, locale.language),
-      `<p class="small">${formatter.translate(details.charts === null ? "incident/charts.none" : "incident/charts.shaded")}</p>`,
-      ...sections.map(
-        ({ heading, rows }) =>
-          `<h2>${escapeHtml(heading)}</h2><table class="entries"><tbody>${rows.map(renderRow).join("")}</tbody></table>`,
-      ),
-      ...renderActivity(activity),
-      `<footer>${escapeHtml(subtitle)}</footer>`,
-    ].join("\n"),
-  );
-}
-
-function renderActivity(activity: IncidentDocument["activity"]): readonly string[] {
-  if (activity === undefined) return [];
-  const renderRow = (cells: readonly string[], tag: string): string =>
-    `<tr>${cells.map((cell, at) => `<${tag} style="${at === 0 ? nameStyle : valueStyle}">${escapeHtml(cell)}</${tag}>`).join("")}</tr>`;
-  const renderTable = ([headings = [], ...rows]: TextTable): string =>
-    `<table><thead>${renderRow(headings, "th")}</thead><tbody>${rows.map((row) => renderRow(row, "td")).join("")}</tbody></table>`;
-  return [
-    `<h2>${escapeHtml(activity.heading)}</h2><p>${escapeHtml(activity.lines.join(" "))}</p>`,
-    ...activity.tables.map(renderTable),
-  ];
-}
-
-const nameStyle = "width:100%;white-space:pre-wrap;overflow-wrap:anywhere";
-const valueStyle = "text-align:right;white-space:nowrap";
 
 function formatActivity(activity: IncidentDocument["activity"]): readonly string[] {
   if (activity === undefined) return [];

@@ -6,7 +6,7 @@ import { redact, redactAll } from "../../contract/logic/redact";
 import { forgetIncidentActivity, readIncidentActivity } from "./activity";
 import { readIncidentCharts } from "./charts";
 import { buildIncidentDetails, listHistoryProblems } from "./details";
-import { formatIncidentMarkdown, renderIncidentHtml } from "./export";
+import { formatIncidentMarkdown } from "./export";
 import { groupIncidents } from "./group";
 import { listReplacedLeaders } from "./losses";
 import { summarizeIncident } from "./summary";
@@ -103,10 +103,8 @@ export function createIncidentHandlers(
         await readDetails({ incidentId, inspects: ["logs", "loss"] }),
         deps.inventory.read().flatMap(listSavedCommands),
       );
-      const text = (format === "md" ? formatIncidentMarkdown : renderIncidentHtml)(details, catalogues[language], {
-        language,
-        timeZone,
-      });
+      const write = format === "md" ? formatIncidentMarkdown : (await import("./html")).renderIncidentHtml;
+      const text = write(details, catalogues[language], { language, timeZone });
       writeFileAtomically(path, print === null ? text : await print(text));
       return { path };
     },

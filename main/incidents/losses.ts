@@ -207,6 +207,7 @@ function listComparisons(
   const stranded = listFindingSpans(part.history).find(
     ({ finding: { code, facts }, fromMs }) =>
       code === strandedWritesCode &&
+      facts["isDoubted"] === undefined &&
       facts["member"] === member &&
       facts["successor"] === successor &&
       fromMs >= leader.atMs &&

@@ -7,7 +7,6 @@ import { groupIncidents } from "./group";
 import { summarizeIncident } from "./summary";
 import { type Availability, measureAvailability } from "../report/scheduled/availability";
 import { getPeriodEndingAt } from "../report/scheduled/schedule";
-import { buildServiceReport } from "../report/scheduled/service-report";
 import { recordRisks } from "../report/scheduled/worsening";
 import { type ReadinessSource, readReportedReadiness } from "../report/export-readiness";
 import { catalogues } from "../catalogue";
@@ -65,6 +64,7 @@ export async function readServiceReport(
     };
   });
   const { language } = deps.preferences.read();
+  const { buildServiceReport } = await import("../report/scheduled/service-report");
   const report = buildServiceReport(
     {
       schedule,

@@ -18,7 +18,7 @@ import { writeFileAtomically } from "../store/durable-file";
 import { anonymiseReadinessReport } from "./anonymise";
 import { formatJsonReport } from "./json";
 import { requirePdfPrinter } from "./pdf-printer";
-import { formatReadinessCsv, formatReadinessMarkdown, renderReadinessHtml } from "./readiness/document";
+import { formatReadinessCsv, formatReadinessMarkdown } from "./readiness/document";
 
 export interface ReadinessSource {
   readonly readiness: Pick<ReadinessChecker, "read" | "check">;
@@ -108,14 +108,9 @@ export async function exportReadiness(
     ...hideQuotedCommands(result, clusters.flatMap(listSavedCommands)),
   };
   const report = isAnonymous ? anonymiseReadinessReport(whole, clusters, catalogues.en) : whole;
-  const writers = {
-    html: renderReadinessHtml,
-    pdf: renderReadinessHtml,
-    md: formatReadinessMarkdown,
-    csv: formatReadinessCsv,
-    json: formatJsonReport,
-  };
-  const text = writers[format](report, catalogues[language]);
+  const writers = { md: formatReadinessMarkdown, csv: formatReadinessCsv, json: formatJsonReport };
+  const write = format === "html" || format === "pdf" ? (await import("./html")).renderReadinessHtml : writers[format];
+  const text = write(report, catalogues[language]);
   writeFileAtomically(path, print === null ? text : await print(text));
   return { path, ...(problem !== null && { warning: problem }) };
 }

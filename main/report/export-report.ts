@@ -13,12 +13,11 @@ import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { buildReport } from "./build-report";
 import { compareReports, findPreviousReport, toReportBaseline, addReportBaseline } from "./since-last";
-import { renderHtmlReport, renderHtmlSummary } from "./html";
 import { formatMetricsCsv, formatEventsCsv } from "./csv";
 import { selectReportedJobs } from "./jobs";
 import { formatJsonReport } from "./json";
 import { formatMarkdownReport } from "./markdown";
-import { renderFleetHtml, formatFleetJson, formatFleetMarkdown } from "./fleet";
+import { formatFleetJson, formatFleetMarkdown } from "./fleet";
 import { anonymiseReports } from "./anonymise";
 import { type ReportReader, restrictReport } from "./restrict";
 import { StoreError, writeFileAtomically } from "../store/durable-file";
@@ -27,7 +26,6 @@ import { catalogues } from "../catalogue";
 import type { CoreDeps } from "../ipc/port";
 import { findCaller, getOperatorName } from "../ipc/caller";
 import type { Services } from "../services";
-import { convertReportToSchema } from "./compatibility";
 import { type ReadinessSource, readReportedReadiness } from "./export-readiness";
 import { requirePdfPrinter } from "./pdf-printer";
 import { type EarlierRuns, readAllEvents, readEarlierRuns, readLastBackup, readTrends } from "./read-history";
@@ -212,25 +210,25 @@ async function buildClusterReport(
  * Renders the reports in the requested format. A fleet report has only each cluster's summary; a single-cluster report
  * also has the details and evidence.
  */
-function renderReports(
+async function renderReports(
   core: CoreDeps,
   format: ReportFormat,
   { reports, unread }: { readonly reports: readonly Report[]; readonly unread: readonly string[] },
   isFleetReport: boolean,
-  { schemaVersion = 2, hasEvidence = false }: RequestInput<"report:export">,
-): string | Promise<Uint8Array> {
+  { hasEvidence = false }: RequestInput<"report:export">,
+): Promise<string | Uint8Array> {
   const [report] = reports;
   if (report === undefined) throw new Error("a report needs at least one cluster");
   const catalogue = catalogues[report.language];
-  const renderHtml = (isOnPaper: boolean): string =>
-    isFleetReport ? renderFleetHtml(reports, catalogue, unread) : renderHtmlReport(report, catalogue, isOnPaper);
   switch (format) {
     case "html":
-      return renderHtml(false);
-    case "pdf":
-      return requirePdfPrinter(core)(
-        isFleetReport || hasEvidence ? renderHtml(true) : renderHtmlSummary(report, catalogue),
-      );
+    case "pdf": {
+      const { renderFleetHtml, renderHtmlReport, renderHtmlSummary } = await import("./html");
+      const print = format === "pdf" ? requirePdfPrinter(core) : (html: string): string => html;
+      if (isFleetReport) return print(renderFleetHtml(reports, catalogue, unread));
+      if (format === "pdf" && !hasEvidence) return print(renderHtmlSummary(report, catalogue));
+      return print(renderHtmlReport(report, catalogue, format === "pdf"));
+    }
     case "md":
       return isFleetReport ? formatFleetMarkdown(reports, catalogue, unread) : formatMarkdownReport(report, catalogue);
     case "csv":
@@ -238,12 +236,7 @@ function renderReports(
     case "figures.csv":
       return formatMetricsCsv(reports, catalogue, unread);
     case "json":
-      return isFleetReport
-        ? formatFleetJson(
-            reports.map((one) => convertReportToSchema(one, schemaVersion)),
-            unread,
-          )
-        : formatJsonReport(convertReportToSchema(report, schemaVersion));
+      return isFleetReport ? formatFleetJson(reports, unread) : formatJsonReport(report);
   }
 }
 

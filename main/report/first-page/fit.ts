@@ -1,5 +1,5 @@
 // Chooses the incidents and risks that fit on the first sheet of A4. The heights are in CSS pixels and follow style.ts.
-import { findLeadTrend, maxFleetStrips } from "./chart";
+import { findLeadTrend, maxFleetStrips } from "./chart-layout";
 import { rankEvents } from "./events";
 import type { FirstPage, NumberedEvent, OpenRisk } from "./model";
 import { countLines } from "./text-width";

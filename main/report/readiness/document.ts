@@ -11,12 +11,9 @@ import { formatNameList } from "../../../contract/logic/verdicts";
 import type { ReadinessReport } from "../../../contract/model/history/report";
 import type { ClusterReadiness } from "../../../contract/model/readiness";
 import { formatCsv, getCsvLevelCode } from "../csv";
-import { renderHeading, renderTitle } from "../first-page/html";
-import { drawIcon } from "../first-page/icons";
 import { listHeadingBlocks } from "../first-page/markdown";
 import type { PageHeading } from "../first-page/model";
 import { type ReportFormatter, createReportFormatter } from "../formatter";
-import { escapeHtml, renderHtmlDocument } from "../html-page";
 import { escapeMarkdown, formatMarkdownTable } from "../markdown-text";
 import { countAnswers, describeAnswer } from "./figures";
 import {
@@ -25,16 +22,15 @@ import {
   listAcceptedBlocks,
   listFixBlocks,
   listHarmfulLosses,
-  renderAcceptedRisks,
-  renderAnswerList,
-  renderAnswerMatrix,
-  renderFixes,
   sortWorstFirst,
 } from "./tables";
 
 const topFixCount = 3;
 
-function buildHeading(formatter: ReportFormatter, { clusters, unchecked, generatedAt }: ReadinessReport): PageHeading {
+export function buildReadinessHeading(
+  formatter: ReportFormatter,
+  { clusters, unchecked, generatedAt }: ReadinessReport,
+): PageHeading {
   const { translate, translateMessage, sentence, join, days } = formatter;
   const hosts = new Set(clusters.flatMap(({ losses }) => losses.flatMap(({ domain }) => domain.nodes)));
   const open = clusters.flatMap(listOpenRisks);
@@ -67,14 +63,16 @@ function buildHeading(formatter: ReportFormatter, { clusters, unchecked, generat
   };
 }
 
-function listTopFixes({ translate, translateMessage }: ReportFormatter, clusters: readonly ClusterReadiness[]) {
+export function listTopFixes(
+  { translate, translateMessage }: ReportFormatter,
+  clusters: readonly ClusterReadiness[],
+): readonly { readonly title: string; readonly gain: string }[] {
   return rankFixes(clusters)
     .slice(0, topFixCount)
     .map((one) => {
       const protectedNames = listProtectedClusters(one).map(({ name }) => name);
       const [problem = ""] = one.risks.map(({ risk }) => translateMessage(risk.problem));
       return {
-        level: one.level,
         title: translateMessage(one.fix.title),
         gain:
           protectedNames.length > 1
@@ -84,51 +82,13 @@ function listTopFixes({ translate, translateMessage }: ReportFormatter, clusters
     });
 }
 
-function describeOrigin({ translate, at, join, timeZone }: ReportFormatter, report: ReadinessReport): string {
+export function describeOrigin({ translate, at, join, timeZone }: ReportFormatter, report: ReadinessReport): string {
   const { generatedAt, operator, appVersion } = report;
   return join([
     translate("report/readiness.method"),
     translate("report/readiness.made", { when: at(generatedAt), operator, version: appVersion }),
     translate("report/foot.zone", { zone: timeZone }),
   ]);
-}
-
-export function renderReadinessHtml(report: ReadinessReport, catalogue: Catalogue): string {
-  const formatter = createReportFormatter(report, catalogue);
-  const { translate } = formatter;
-  const { clusters, generatedAt } = report;
-  const heading = buildHeading(formatter, report);
-  const topFixes = listTopFixes(formatter, clusters).map(
-    ({ title, gain }, at) =>
-      `<div class="entry"><span class="disc">${at + 1}</span><div><b>${escapeHtml(title)}</b><p class="detail">${escapeHtml(gain)}</p></div></div>`,
-  );
-  const losses = listHarmfulLosses(formatter, clusters).map(
-    ({ level, title, detail, toDo }) =>
-      `<tr><td class="mark">${drawIcon(level)}</td><th>${escapeHtml(title)}</th><td>${escapeHtml(toDo)}<span class="detail">${escapeHtml(detail)}</span></td></tr>`,
-  );
-  const renderAnswers = (one: ClusterReadiness): string =>
-    renderAnswerList(formatter, one, generatedAt, { hasDetails: true });
-  const isSingle = clusters.length === 1;
-  const evidence = sortWorstFirst(clusters).map(
-    (one) => `<section class="cluster-answers"><h3>${escapeHtml(one.name)}</h3>${renderAnswers(one)}</section>`,
-  );
-  const body = [
-    `<header>${renderHeading(heading)}`,
-    topFixes.length === 0
-      ? ""
-      : `${renderTitle(translate("report/readiness.top"))}<div class="top-fixes">${topFixes.join("")}</div>`,
-    renderTitle(translate("report/readiness.answers")),
-    isSingle ? clusters.map(renderAnswers).join("") : renderAnswerMatrix(formatter, clusters, generatedAt),
-    "</header>",
-    losses.length === 0
-      ? ""
-      : `${renderTitle(translate("report/readiness.losses"))}<table class="lines risks losses"><tbody>${losses.join("")}</tbody></table>`,
-    renderFixes(formatter, clusters),
-    renderAcceptedRisks(formatter, clusters),
-    isSingle ? "" : `<h2>${escapeHtml(translate("report/readiness.evidence"))}</h2>${evidence.join("")}`,
-    `<footer>${escapeHtml(describeOrigin(formatter, report))}</footer>`,
-  ];
-  return renderHtmlDocument(report.language, heading.kind, body.join("\n"));
 }
 
 export function formatReadinessMarkdown(report: ReadinessReport, catalogue: Catalogue): string {
@@ -141,7 +101,7 @@ export function formatReadinessMarkdown(report: ReadinessReport, catalogue: Cata
   const losses = listHarmfulLosses(formatter, clusters).map(({ title, detail, toDo }) => [title, join([toDo, detail])]);
   const lossHeaders = [translate("report/readiness.lost"), translate("report/readiness.effect")];
   const blocks = [
-    ...listHeadingBlocks(buildHeading(formatter, report)),
+    ...listHeadingBlocks(buildReadinessHeading(formatter, report)),
     ...(topFixes.length === 0 ? [] : [`## ${translate("report/readiness.top")}`, topFixes.join("\n")]),
     `## ${translate("report/readiness.answers")}`,
     formatAnswerMatrix(formatter, clusters, generatedAt),

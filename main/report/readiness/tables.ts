@@ -1,4 +1,4 @@
-// The parts of a readiness result, as HTML and as Markdown. Cluster and fleet reports show some of them too.
+// The parts of a readiness result, as text and as Markdown. Cluster and fleet reports show some of them too.
 import { compareSeverity } from "../../../contract/logic/level";
 import {
   type RankedFix,
@@ -14,10 +14,8 @@ import {
 } from "../../../contract/logic/readiness";
 import { readinessQuestions } from "../../../contract/model/choices";
 import type { ClusterReadiness } from "../../../contract/model/readiness";
-import { drawIcon } from "../first-page/icons";
 import type { OpenRisk } from "../first-page/model";
 import type { ReportFormatter } from "../formatter";
-import { escapeHtml } from "../html-page";
 import { escapeMarkdown, formatMarkdownCode, formatMarkdownTable } from "../markdown-text";
 
 export interface AnswerRow {
@@ -64,29 +62,6 @@ export function sortWorstFirst(clusters: readonly ClusterReadiness[]): readonly 
   );
 }
 
-/** Messages quote commands in backticks. */
-function renderText(text: string): string {
-  return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
-}
-
-function renderAnswerCell({ mark, summary }: AnswerRow): string {
-  return `<td class="is-${mark}"><span class="marked">${drawIcon(mark)}<span>${escapeHtml(summary)}</span></span></td>`;
-}
-
-export function renderAnswerList(
-  formatter: ReportFormatter,
-  cluster: ClusterReadiness,
-  nowMs: number,
-  { hasDetails }: { readonly hasDetails: boolean },
-): string {
-  const rows = listAnswerRows(formatter, cluster, nowMs).map(
-    (row) =>
-      `<tr><th>${escapeHtml(row.question)}</th>${renderAnswerCell(row)}${hasDetails ? `<td>${renderText(row.details)}</td>` : ""}</tr>`,
-  );
-  const checked = hasDetails ? `<p class="small">${escapeHtml(describeCheckTime(formatter, cluster))}</p>` : "";
-  return `<table class="lines answers${hasDetails ? " detailed" : ""}"><tbody>${rows.join("")}</tbody></table>${checked}`;
-}
-
 export function formatAnswerList(formatter: ReportFormatter, cluster: ClusterReadiness, nowMs: number): string {
   const headers = (["report/readiness.question", "report/readiness.answer", "report/csv.more"] as const).map((code) =>
     formatter.translate(code),
@@ -106,38 +81,8 @@ export function describeCheckTime(
   return translate("report/readiness.checked", { when: at(checkedAt) });
 }
 
-function listMatrixHeaders({ translate }: ReportFormatter): readonly string[] {
+export function listMatrixHeaders({ translate }: ReportFormatter): readonly string[] {
   return [translate("report/csv.cluster"), ...readinessQuestions.map((one) => translate(`readiness/question.${one}`))];
-}
-
-const legendCodes = [
-  ["ok", "readiness/answer.yes"],
-  ["critical", "report/level.critical"],
-  ["watch", "report/level.watch"],
-  ["unknown", "readiness/answer.unknown"],
-  ["accepted", "readiness/accepted"],
-  ["not-applicable", "readiness/answer.not-applicable"],
-] as const;
-
-export function renderAnswerMatrix(
-  formatter: ReportFormatter,
-  clusters: readonly ClusterReadiness[],
-  nowMs: number,
-  maxRows = Infinity,
-): string {
-  const renderCell = (row: AnswerRow): string =>
-    renderAnswerCell(row.mark === "not-applicable" ? { ...row, summary: "" } : row);
-  const legend = legendCodes.map(
-    ([mark, code]) => `<span>${drawIcon(mark)}${escapeHtml(formatter.translate(code))}</span>`,
-  );
-  const headers = listMatrixHeaders(formatter).map((one) => `<th>${escapeHtml(one)}</th>`);
-  const rows = sortWorstFirst(clusters)
-    .slice(0, maxRows)
-    .map(
-      (one) =>
-        `<tr><th>${escapeHtml(one.name)}</th>${listAnswerRows(formatter, one, nowMs).map(renderCell).join("")}</tr>`,
-    );
-  return `<table class="matrix"><thead><tr>${headers.join("")}</tr></thead><tbody>${rows.join("")}</tbody></table><p class="legend">${legend.join("")}</p>`;
 }
 
 const markSymbols = {
@@ -188,7 +133,7 @@ interface FixText {
 
 const maxReasons = 3;
 
-function listFixTexts(formatter: ReportFormatter, clusters: readonly ClusterReadiness[]): readonly FixText[] {
+export function listFixTexts(formatter: ReportFormatter, clusters: readonly ClusterReadiness[]): readonly FixText[] {
   const { translate, translateMessage, sentence, join } = formatter;
   return rankFixes(clusters).map(({ fix, level, risks }) => ({
     level,
@@ -206,20 +151,6 @@ function listFixTexts(formatter: ReportFormatter, clusters: readonly ClusterRead
       ...(fix.command === null ? [] : [{ place: "", text: fix.command }]),
     ],
   }));
-}
-
-export function renderFixes(formatter: ReportFormatter, clusters: readonly ClusterReadiness[]): string {
-  const entries = listFixTexts(formatter, clusters).map(({ level, title, risks, advice, steps }, at) => {
-    const reasons = risks.map((one) => `<p class="detail">${renderText(one)}</p>`);
-    const commands = steps.map(
-      ({ place, text }) =>
-        `${place === "" ? "" : `<p class="small">${escapeHtml(place)}</p>`}<pre>${escapeHtml(text)}</pre>`,
-    );
-    return `<div class="entry"><span class="disc">${at + 1}</span>${drawIcon(level)}<div><b>${escapeHtml(title)}</b>${reasons.join("")}${advice.map((one) => `<p>${renderText(one)}</p>`).join("")}${commands.join("")}</div></div>`;
-  });
-  return entries.length === 0
-    ? ""
-    : `<h2>${escapeHtml(formatter.translate("report/readiness.fixes"))}</h2>${entries.join("")}`;
 }
 
 export function listFixBlocks(formatter: ReportFormatter, clusters: readonly ClusterReadiness[]): readonly string[] {
@@ -248,13 +179,6 @@ export function listAcceptedRisks(
       });
     }),
   );
-}
-
-export function renderAcceptedRisks(formatter: ReportFormatter, clusters: readonly ClusterReadiness[]): string {
-  const items = listAcceptedRisks(formatter, clusters).map((one) => `<li>${escapeHtml(one)}</li>`);
-  return items.length === 0
-    ? ""
-    : `<h2>${escapeHtml(formatter.translate("report/readiness.accepted-risks"))}</h2><ul>${items.join("")}</ul>`;
 }
 
 export function listAcceptedBlocks(

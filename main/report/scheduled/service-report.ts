@@ -13,7 +13,7 @@ import type { IncidentSummary } from "../../../contract/model/history/incident";
 import type { ReadinessRisk } from "../../../contract/model/readiness";
 import { listSinglePointsOfFailure } from "../../../contract/model/tolerance";
 import { type ReportFormatter, createReportFormatter } from "../formatter";
-import { escapeHtml, renderHtmlDocument } from "../html-page";
+import { renderServiceHtml } from "../html/service-report";
 import type { Availability } from "./availability";
 import { type ClusterNow, listWorsened } from "./worsening";
 
@@ -90,20 +90,12 @@ export function buildServiceReport(input: ServiceReportInput, catalogue: Catalog
   const written = sections
     .filter(([, lines]) => lines.length > 0)
     .map(([code, lines]) => ({ heading: translate(code), lines: lines.map((line) => redact(line)) }));
-  const lists = written.map(
-    ({ heading, lines }) =>
-      `<h2>${escapeHtml(heading)}</h2><ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join("")}</ul>`,
-  );
   const tint = worst === "missed" ? "critical" : worst === "met" ? "ok" : "unknown";
   return {
     title,
     subtitle,
     sections: written,
-    html: renderHtmlDocument(
-      language,
-      title,
-      `<p class="answer ${tint}">${escapeHtml(title)}</p><p>${escapeHtml(subtitle)}</p>${lists.join("")}`,
-    ),
+    html: renderServiceHtml(formatter, { title, subtitle, sections: written }, tint),
     data: { ...collectData(input), worse: worse.map((one) => ({ ...one, text: redact(one.text) })) },
   };
 }

@@ -10,10 +10,10 @@ import { catalogues } from "../../../main/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import { formatMetricsCsv, formatEventsCsv } from "../../../main/report/csv";
-import { renderHtmlReport, renderHtmlSummary } from "../../../main/report/html";
+import { renderFleetHtml, renderHtmlReport, renderHtmlSummary } from "../../../main/report/html";
 import { formatJsonReport } from "../../../main/report/json";
 import { formatMarkdownReport } from "../../../main/report/markdown";
-import { renderFleetHtml, formatFleetJson, formatFleetMarkdown } from "../../../main/report/fleet";
+import { formatFleetJson, formatFleetMarkdown } from "../../../main/report/fleet";
 import { buildReport, type ReportInput } from "../../../main/report/build-report";
 import { anonymiseReports } from "../../../main/report/anonymise";
 import { assessCase } from "../../../tools/record/evaluate-case";
@@ -53,7 +53,7 @@ it.each([
 
 it("does not call the cluster healthy if the readings are stale", () => {
   const html = renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en);
-  expect(html).toMatch(/<p class="verdict unknown"><svg[^>]*><path[^>]*><\/svg> Unknown<\/p>/);
+  expect(html).toMatch(/<p class="verdict unknown"><svg[^>]*><path[^>]*><\/path><\/svg> Unknown<\/p>/);
   expect(html).toContain("stale when this report was generated: it was 1 min 30 s old");
   expect(renderHtmlReport(buildCaseReport("healthy"), catalogues.en)).toContain("</svg> Healthy</p>");
 });
@@ -78,7 +78,7 @@ it("includes a finding that is nested two levels deep", () => {
   const deep = findings.filter(({ explainedBy }) => (byCode.get(explainedBy ?? "")?.explainedBy ?? null) !== null);
   expect(deep.length).toBeGreaterThan(0);
   const html = renderHtmlReport(report, catalogues.en);
-  for (const one of deep) expect(html).toContain(formatMessage(catalogues.en, "en", one).replaceAll("'", "&#39;"));
+  for (const one of deep) expect(html).toContain(formatMessage(catalogues.en, "en", one).replaceAll("'", "&#x27;"));
 });
 
 it("explains why runs may be missing if the journal is incomplete, instead of reporting no runs", () => {
@@ -283,7 +283,7 @@ it("combines several clusters in one report, worst first, each with its own summ
 it("lists the changes since the last report, or states that there were none", () => {
   const changes = { sinceMs: 0, joined: ["r7", "<r8>"], left: [], others: [] };
   const reported = buildCaseReport("healthy", { changes });
-  expect(renderHtmlReport(reported, catalogues.en)).toContain("<li>New servers: r7, &#60;r8&#62;.</li>");
+  expect(renderHtmlReport(reported, catalogues.en)).toContain("<li>New servers: r7, &lt;r8&gt;.</li>");
   expect(formatMarkdownReport(reported, catalogues.en)).toMatch(
     /^## Changes since the last report .*\n\n- New servers: r7, \\<r8\\>\.$/m,
   );
