@@ -67,8 +67,6 @@ import reportEn from "./report/messages.en.json";
 import reportZh from "./report/messages.zh-CN.json";
 import sshEn from "./ssh/messages.en.json";
 import sshZh from "./ssh/messages.zh-CN.json";
-import retiredEn from "./store/retired-messages.en.json";
-import retiredZh from "./store/retired-messages.zh-CN.json";
 import verifyEn from "./verify/messages.en.json";
 import verifyZh from "./verify/messages.zh-CN.json";
 import storeEn from "./store/messages.en.json";
@@ -77,8 +75,6 @@ import storeZh from "./store/messages.zh-CN.json";
 /** The messages that belong to no engine. Each is defined in the folder of the code that uses it. */
 const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
   en: [
-    // Retired messages are no longer produced, but are needed to display journals written by earlier releases.
-    retiredEn,
     alertsEn,
     sshEn,
     outageEn,
@@ -117,7 +113,6 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     cliEn,
   ],
   "zh-CN": [
-    retiredZh,
     alertsZh,
     sshZh,
     outageZh,

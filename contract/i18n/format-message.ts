@@ -25,7 +25,7 @@ export const placeholderPattern =
  * Formats a message. Templates refer to parameters as `{{name}}` or `{{name, format}}` and support ICU `plural` and
  * `select`, as in `{{count, plural, one {# server} other {# servers}}}`. A parameter that is itself a message code,
  * such as a role, is replaced by that message, filled with the same parameters. An empty parameter is shown as "none"
- * and a missing one as "(not reported)". A code without a template is printed as is, so that the mistake is visible.
+ * and a missing one as "(not reported)". A code without a template, as in an old journal, is printed with its parameters.
  */
 export function formatMessage(catalogue: Catalogue, language: Language, message: Message, timeZone?: string): string {
   const text = renderTemplate(

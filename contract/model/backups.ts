@@ -113,6 +113,8 @@ export const backupReadingSchema = z.object({
   lastTimeline: z.number().optional(),
   /** Barman's directories of base backups, and of stored, incoming and streamed WAL. */
   directories: z.array(z.string()).optional(),
+  /** The replication slot through which Barman streams WAL. */
+  slot: z.string().optional(),
   /** Null if it is not known where the backups or the data are stored. */
   sharesDataDisk: z.boolean().nullable(),
   scheduledOn: z.array(z.string()),

@@ -10,6 +10,22 @@ export const environments = ["production", "staging", "development"] as const;
 
 export const reportFormats = ["html", "pdf", "md", "csv", "figures.csv", "json"] as const;
 
+/** What editors and spreadsheets save on Windows, by the names of the WHATWG Encoding Standard. */
+export const textEncodings = [
+  "UTF-8",
+  "UTF-16LE",
+  "UTF-16BE",
+  "GBK",
+  "gb18030",
+  "Big5",
+  "Shift_JIS",
+  "EUC-KR",
+  "windows-1250",
+  "windows-1251",
+  "windows-1252",
+] as const;
+export type TextEncoding = (typeof textEncodings)[number];
+
 export const sshClientFormats = [
   "putty",
   "mobaxterm",

@@ -12,8 +12,6 @@ import { healthLevelSchema } from "./health";
 export const readinessQuestionSchema = z.enum(readinessQuestions);
 export type ReadinessQuestion = z.infer<typeof readinessQuestionSchema>;
 
-export const maxRiskAcceptanceDays = 366;
-
 const answerSchema = z.object({
   question: readinessQuestionSchema,
   answer: z.enum(["yes", "no", "unknown", "not-applicable"]),

@@ -4,7 +4,7 @@ import { consequencesSchema, type Consequence } from "./consequence";
 /** What a plan tells the operator before the approval. An empty list declares that it reports no harm. */
 export type Warning = Message & { consequences: Consequence[] };
 
-/** A server of an earlier version sends warnings without consequences. */
+/** The warnings in the journal of an earlier version have no consequences. */
 export const warningSchema = messageSchema.extend({ consequences: consequencesSchema.optional() });
 
 export function createWarning(

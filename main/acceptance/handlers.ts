@@ -19,13 +19,7 @@ interface AcceptanceDeps extends Pick<Services, "monitor" | "clock" | "operator"
   readonly facts: SharedFacts;
 }
 
-type RequestName =
-  | "acceptances:list"
-  | "warning:accept"
-  | "warning:revoke"
-  | "finding:dismiss"
-  | "readiness:accept"
-  | "drift:accept";
+type RequestName = "acceptances:list" | "warning:accept" | "warning:revoke" | "finding:dismiss";
 type Decision = Pick<Acceptance, "reason" | "untilMs">;
 
 export function createAcceptanceHandlers(
@@ -106,22 +100,9 @@ export function createAcceptanceHandlers(
     },
     "warning:accept": ({ clusterId, keys, ...decision }) => accept(clusterId, keys, decision),
     "warning:revoke": ({ clusterId, keys }) => revoke(clusterId, keys),
-    // The remaining requests name one kind of subject by its code, as attached clients of earlier versions do.
     "finding:dismiss": ({ clusterId, codes, reason = "", untilMs = null }) => {
       const keys = codes.map((code) => buildSubjectKey("event", code));
       return accept(clusterId, keys, { reason, untilMs });
-    },
-    "readiness:accept": async ({ clusterId, codes, decision }) => {
-      const keys = codes.map((code) => buildSubjectKey("risk", code));
-      if (decision === null) await revoke(clusterId, keys);
-      else await accept(clusterId, keys, { reason: decision.reason, untilMs: clock.nowMs() + decision.forMs });
-      return readiness.read();
-    },
-    "drift:accept": async ({ clusterId, codes, isAccepted, reason }) => {
-      const keys = codes.map((code) => buildSubjectKey("difference", code));
-      if (isAccepted) await accept(clusterId, keys, { reason, untilMs: null });
-      else await revoke(clusterId, keys);
-      return readDrift(clusterId);
     },
   };
 }

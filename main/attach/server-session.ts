@@ -4,19 +4,18 @@ import { type Message, createMessage } from "../../contract/i18n/message";
 import { type RequestName, eventNames } from "../../contract/ipc/channel-names";
 import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import { writeFileAtomically } from "../store/durable-file";
-import { currentBuild, isSameBuild } from "../ipc/build";
+import { checkBuild } from "../ipc/build";
 import { createControlClient } from "../ipc/control-client";
 import {
   type ControlAnswer,
   type ServerHello,
   type TransferredFile,
   becomeViewerRequest,
+  buildSchema,
   createFailure,
   helloSchema,
-  protocolVersion,
 } from "../ipc/control-protocol";
 import { RequestError } from "../ipc/dispatch";
-import { askOtherBuild, refuseForVersion } from "../ipc/other-build";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import type { BackendApi, CoreDeps, CoreListener, DesktopServices } from "../ipc/port";
 import type { ServerStream } from "./open-stream";
@@ -24,7 +23,6 @@ import type { ServerStream } from "./open-stream";
 /** One connection to a `watch`. It emits `core:state` when it ends. */
 export interface ServerSession extends Pick<BackendApi, "handle" | "close"> {
   readonly hello: ServerHello;
-  readonly isOtherBuild: boolean;
 }
 
 const pingEveryMs = 5_000;
@@ -34,7 +32,7 @@ const maxUploadBytes = 32 << 20;
 const minClockOffsetMs = 1_000;
 
 export async function startServerSession(
-  { version, shell, attachesAsViewer }: Pick<CoreDeps, "version" | "shell" | "attachesAsViewer">,
+  { shell, attachesAsViewer }: Pick<CoreDeps, "shell" | "attachesAsViewer">,
   server: string,
   { stream, token }: ServerStream,
   emit: CoreListener,
@@ -66,10 +64,6 @@ export async function startServerSession(
     await client.close();
     throw new RequestError("refused", hello);
   }
-  const { requests } = hello;
-  const ours = { ...currentBuild, version };
-  const pair = { server, ours, theirs: hello };
-  const isOtherBuild = !isSameBuild(ours, hello);
 
   async function sendWithFiles(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
     const needsFile = name === "hosts:preview-import" && (argument as RequestInput<typeof name>).isSameFile !== true;
@@ -78,16 +72,13 @@ export async function startServerSession(
   }
 
   async function exchange(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
-    if (!requests.includes(name)) return refuseForVersion(pair);
-    const send = (): Promise<ControlAnswer["reply"]> => sendWithFiles(name, argument);
-    const reply = await (isOtherBuild ? askOtherBuild(pair, name, argument, send) : send());
+    const reply = await sendWithFiles(name, argument);
     if (!reply.ok) return reply;
     return { ok: true, value: shiftDeadlines(reply.value, name.endsWith(":then") ? 0 : clockOffsetMs) };
   }
 
   return {
     hello,
-    isOtherBuild,
     close: () => client.close(),
     handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
       (await exchange(name, argument).catch((error: unknown) =>
@@ -103,18 +94,9 @@ export function describeAttachError(error: unknown): Message {
   );
 }
 
-export function checkHello(server: string, reply: ControlAnswer["reply"]): ServerHello | Message {
-  // That is how a release without `hello` answers any request that it does not know.
-  if (!reply.ok)
-    return reply.sentence.code === "cli/other-command-running"
-      ? createMessage("attach/upgrade-server", { server })
-      : reply.sentence;
-  const { data } = helloSchema.safeParse(reply.value);
-  if (data?.protocol === protocolVersion) return data;
-  return createMessage(
-    data !== undefined && data.protocol < protocolVersion ? "attach/upgrade-server" : "attach/upgrade-client",
-    { server },
-  );
+function checkHello(server: string, reply: ControlAnswer["reply"]): ServerHello | Message {
+  if (!reply.ok) return reply.sentence;
+  return checkBuild(server, buildSchema.parse(reply.value)) ?? helloSchema.parse(reply.value);
 }
 
 /** Converts to this computer's clock the times that decide whether data is stale and when a countdown ends. */

@@ -15,14 +15,12 @@ import {
   becomeViewerRequest,
   controlRequestSchema,
   createFailure,
-  protocolVersion,
   receiveJsonLines,
   sendJsonLine,
 } from "../ipc/control-protocol";
 import type { BackendApi, CoreListener } from "../ipc/port";
 import { currentBuild } from "../ipc/build";
 import { findCaller } from "../ipc/caller";
-import { adaptToEarlierClient } from "./earlier-client";
 import { createGuestRuns } from "./guest-runs";
 import { restrictRunForRole } from "./restrict-reply";
 import { hideChannelSecrets } from "./roles";
@@ -31,7 +29,6 @@ import { serveWithinRole } from "./within-role";
 
 export interface SessionDeps {
   readonly directory: string;
-  readonly version: string;
   readonly core: Pick<BackendApi, "handle" | "onEvent">;
   readonly isWatching: boolean;
   readonly isReplaced?: () => boolean;
@@ -47,7 +44,7 @@ interface Session {
   readonly prompts: Map<string, UserPrompt>;
   /** Its role is below that of the account if the client has given up its rights. */
   identity: ClientIdentity | null;
-  /** A command of an earlier release sends no `hello`, and expects only the events of runs. */
+  /** A command that uses the same data directory sends no `hello`, and gets only the events of runs. */
   isAttached: boolean;
 }
 
@@ -124,24 +121,17 @@ export function createSessionServer(deps: SessionDeps) {
       return succeed({
         ...identity,
         ...currentBuild,
-        isReplaced: deps.isReplaced?.(),
-        protocol: protocolVersion,
-        version: deps.version,
-        requests: [...requestNames],
+        isReplaced: deps.isReplaced?.() ?? false,
         nowMs: Date.now(),
       } satisfies ServerHello);
     }
     const name = (deps.isWatching ? requestNames : servedByCommands).find((one) => one === request.name);
     const isGuestApproval = !deps.isWatching && name === "recovery:approve";
     if (name === undefined || (isGuestApproval && guestRuns.isFinishing())) {
-      const busy = createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() });
-      const side = request.version === undefined ? "client" : "server";
-      return {
-        reply: createFailure(
-          "refused",
-          deps.isWatching ? createMessage(`attach/upgrade-${side}`, { server: hostname() }) : busy,
-        ),
-      };
+      const reason = deps.isWatching
+        ? createMessage("attach/unknown-request", { server: hostname() })
+        : createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() });
+      return { reply: createFailure("refused", reason) };
     }
     if (name === "question:list") return succeed([...session.prompts.values()]);
     const isAdmin = identity.role === "admin";
@@ -180,10 +170,7 @@ export function createSessionServer(deps: SessionDeps) {
       session.identity ??= identity;
       const answered = await answer(session, session.identity, request);
       if (request.name !== "ping") rows.flush();
-      sendJsonLine(socket, {
-        id: request.id,
-        ...(request.version === undefined ? adaptToEarlierClient(answered) : answered),
-      });
+      sendJsonLine(socket, { id: request.id, ...answered });
     }
     const timers = [
       setTimeout(() => session.identity ?? socket.destroy(), loginTimeoutMs).unref(),

@@ -21,8 +21,8 @@ export const commandGroups = {
   configure: ["config", "preferences", "read-only", "install-service"],
 } as const;
 
-/** Rarely used commands and earlier names, which only `help --all` lists. */
-const otherCommands = ["host-key", "environment", "shapes", "mcp", "completion", "load", "doctor", "dismiss", "help"];
+/** Rarely used commands, which only `help --all` lists. */
+const otherCommands = ["host-key", "environment", "shapes", "mcp", "completion", "help"];
 
 /**
  * The first word of every command. The Electron entry point imports this list, without the command implementations, to

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { Assessment } from "../../contract/model/assessment";
+import { textEncodings, type TextEncoding } from "../../contract/model/choices";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createMessage, type Language, type Message } from "../../contract/i18n/message";
 import type { BackendApi, DesktopServices } from "../ipc/port";
@@ -117,6 +118,12 @@ export function rejectInvalidValue(name: string, value: string, expected: string
 
 export function parseChoice<T extends string>(name: string, value: string, choices: readonly T[]): T {
   return choices.find((choice) => choice === value) ?? rejectInvalidValue(name, value, choices);
+}
+
+/** Takes every usual name of an encoding, such as `cp1252` or `latin1`. */
+export async function parseEncoding(label = "UTF-8"): Promise<TextEncoding> {
+  const { findEncodingName } = await import("../files/decode-text");
+  return parseChoice("--encoding", findEncodingName(label) ?? label, textEncodings);
 }
 
 export async function resolveClusterId(context: CommandContext, name: string): Promise<string> {

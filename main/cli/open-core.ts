@@ -6,7 +6,7 @@ import { describeAttachError } from "../attach/server-session";
 import { restrictToViewer } from "../attach/within-role";
 import { catalogues } from "../catalogue";
 import { createCore } from "../core/core";
-import { currentBuild, isSameBuild } from "../ipc/build";
+import type { ControlClient } from "../ipc/control-client";
 import { becomeViewerRequest } from "../ipc/control-protocol";
 import { loadAllParts, loadSavedEngines } from "../core/load-parts";
 import { RequestError } from "../ipc/dispatch";
@@ -18,7 +18,7 @@ import type { CommandContext, CommandOutput } from "./context";
 import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 import { addMessages } from "./output";
 import { createPromptHandler } from "./prompts";
-import { type RunningCore, connectToRunningCore, findServerOption } from "./remote-core";
+import { connectToRunningCore, findServerOption } from "./remote-core";
 import { formatRunHeadline } from "./run-text";
 
 export { loadAllParts };
@@ -67,15 +67,14 @@ export async function openCore(
       if (name === "question:raised" && findCaller()?.notify == null) handlePrompt(payload as UserPrompt);
     });
   };
-  if (server !== "") return attachCommand(output, coreDeps, server, answerPrompts);
+  if (server !== "") return attachCommand(coreDeps, server, answerPrompts);
   if (access === "recover" || access === "plan" || access === "view") {
     // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running
     // Evenkeel process: if that process is the newer version, it would accept the directory and apply this older
     // command's changes.
     const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
-    const running = await (access === "view" ? connectAsViewer(directory) : connectToRunningCore(directory));
-    if (running?.isOtherBuild === true) await addMessagesOf(running, output);
+    const running = await (access === "view" ? connectAsViewer(directory) : connectOrRefuse(directory));
     if (running !== null) return running;
   }
   const core = createCore(coreDeps);
@@ -84,23 +83,21 @@ export async function openCore(
   return access === "view" ? restrictToViewer(core, directory) : core;
 }
 
-/** Returns null unless the app or `watch` runs. Another command that holds the journal answers too few requests. */
-async function connectAsViewer(directory: string): Promise<RunningCore | null> {
+async function connectOrRefuse(directory: string): Promise<ControlClient | null> {
   const running = await connectToRunningCore(directory);
+  if (running !== null && "code" in running) throw new RequestError("refused", running);
+  return running;
+}
+
+/** Returns null unless the app or `watch` runs. Another command that holds the journal answers too few requests. */
+async function connectAsViewer(directory: string): Promise<ControlClient | null> {
+  const running = await connectOrRefuse(directory);
   if (running === null) return null;
   const { reply } = await running.send(becomeViewerRequest);
   if (reply.ok) return running;
   await running.close();
   if (reply.sentence.code === "cli/other-command-running") return null;
   throw new RequestError("refused", reply.sentence);
-}
-
-/** Another build may use messages that this one has no text for. Without its catalogue, their codes are printed. */
-async function addMessagesOf(core: BackendApi, { language }: CommandOutput): Promise<void> {
-  const reply = await core.handle("catalogue:read", { language });
-  if (!reply.ok) return;
-  Object.assign(catalogues[language], { ...reply.value, ...catalogues[language] });
-  addMessages(language, catalogues[language]);
 }
 
 /**
@@ -118,7 +115,6 @@ async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnT
 }
 
 async function attachCommand(
-  output: CommandOutput,
   deps: CoreDeps,
   server: string,
   answerPrompts: (core: BackendApi) => void,
@@ -126,7 +122,7 @@ async function attachCommand(
   const core = createAttachedCore(deps, parseServerAddress(server));
   answerPrompts(core);
   try {
-    if (!isSameBuild(await core.connect(), currentBuild)) await addMessagesOf(core, output);
+    await core.connect();
     return core;
   } catch (error) {
     await core.close();

@@ -14,16 +14,15 @@ import { describeAction, healthLevelByRunState, shortenRunId, toRunSummaryJson }
 
 const maxShownParts = 8;
 
-/** Only the process that holds the journal knows what it is executing. One of an earlier release refuses the request. */
+/** Only the process that holds the journal knows what it is executing. */
 export async function readOperations(context: CommandContext): Promise<readonly Operation[]> {
-  const own = await context.core.handle("operation:list", {});
-  if (!own.ok) return [];
-  const isInDoubt = own.value.some((one) => one.state === "interrupted" || isLasting(one, Date.now()));
+  const own = await sendCoreRequest(context, "operation:list", {});
+  const isInDoubt = own.some((one) => one.state === "interrupted" || isLasting(one, Date.now()));
   const holder = context.isAttached === true || !isInDoubt ? null : await connectToRunningCore(context.directory);
-  if (holder === null) return own.value;
+  if (holder === null || "code" in holder) return own;
   const held = await holder.handle("operation:list", {});
   await holder.close();
-  return held.ok ? held.value : own.value;
+  return held.ok ? held.value : own;
 }
 
 /** A rolling restart of an earlier release has the ID of its run, which the commands for runs serve. */

@@ -40,10 +40,8 @@ export async function readAllRuns(context: CommandContext): Promise<readonly Run
   return runs.flat().toSorted((one, other) => one.approvedAt - other.approvedAt);
 }
 
-/** A server of an earlier release refuses the request, and has no such runs. */
-async function listPatchedHostScopes({ core }: CommandContext): Promise<readonly string[]> {
-  const reply = await core.handle("patch:list", {});
-  const hosts = reply.ok ? reply.value.flatMap((one) => one.hosts) : [];
+async function listPatchedHostScopes(context: CommandContext): Promise<readonly string[]> {
+  const hosts = (await sendCoreRequest(context, "patch:list", {})).flatMap((one) => one.hosts);
   return [...new Set(hosts.filter(({ before }) => before !== null).map(({ node }) => getHostScopeId(node)))];
 }
 

@@ -14,7 +14,6 @@ import { defineCompletionCommand } from "./completion";
 import type { CommandDefinition } from "./definition";
 import { cancelCommand } from "./subcommands/cancel-command";
 import { discoverCommand } from "./subcommands/discover-command";
-import { dismissCommand } from "./subcommands/dismiss-command";
 import { recoveryReadinessCommand } from "./subcommands/doctor-command";
 import { explainCommand } from "./subcommands/explain-command";
 import { addHostCliCommand } from "./subcommands/add-command";
@@ -103,12 +102,4 @@ export const commandRegistry: readonly CommandDefinition[] = [
   ...readOnlyCommands,
   verifyAuditCommand,
   defineCompletionCommand(() => commandRegistry),
-  defineAlias("load", activityCommand),
-  defineAlias("doctor", recoveryReadinessCommand),
-  dismissCommand,
 ];
-
-/** Keeps a command's earlier name working. */
-function defineAlias(name: string, command: CommandDefinition): CommandDefinition {
-  return { ...command, name, examples: command.examples.map((one) => one.replace(command.name, name)) };
-}

@@ -2,9 +2,8 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
-import { createMessage } from "../../contract/i18n/message";
-import type { RequestInput, RequestName, RequestReply } from "../../contract/ipc/channels";
-import { type Build, currentBuild, earliestBuild, isSameBuild } from "../ipc/build";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { type Build, checkBuild } from "../ipc/build";
 import { type ControlClient, createControlClient, isJournalInUse, readControlInfo } from "../ipc/control-client";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 
@@ -16,15 +15,22 @@ const connectAttempts = 20;
 const connectPauseMs = 150;
 const responseTimeoutMs = 15_000;
 
-export interface RunningCore extends ControlClient {
-  readonly isOtherBuild: boolean;
+/** Returns a connection to the Evenkeel that holds the journal, the side to upgrade if it is another build, or null. */
+export async function connectToRunningCore(directory: string): Promise<ControlClient | Message | null> {
+  const holder = await connectToJournalHolder(directory);
+  if (holder === null) return null;
+  const mismatch = checkBuild(hostname(), holder.build);
+  if (mismatch !== null) await holder.close();
+  return mismatch ?? holder;
 }
 
 /**
  * Connects to the running Evenkeel process (the app or `evenkeel watch`) that holds the journal lock. Returns null if
  * no process holds the lock or the holder has no local socket, for example because it runs on another machine.
  */
-export async function connectToRunningCore(directory: string): Promise<RunningCore | null> {
+export async function connectToJournalHolder(
+  directory: string,
+): Promise<(ControlClient & { readonly build: Build }) | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
     try {
       const control = readControlInfo(directory);
@@ -37,7 +43,7 @@ export async function connectToRunningCore(directory: string): Promise<RunningCo
       const timeout = setTimeout(() => socket.destroy(), responseTimeoutMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);
-      if (ok) return await adaptToBuild(core, control.build ?? earliestBuild);
+      if (ok) return { ...core, build: control.build };
       await core.close();
       return null;
     } catch (error) {
@@ -47,19 +53,6 @@ export async function connectToRunningCore(directory: string): Promise<RunningCo
     await pause(connectPauseMs);
   }
   return null;
-}
-
-async function adaptToBuild(core: ControlClient, theirs: Build): Promise<RunningCore> {
-  if (isSameBuild(currentBuild, theirs)) return { ...core, isOtherBuild: false };
-  // The schemas of the requests would slow down every `check`.
-  const { askOtherBuild } = await import("../ipc/other-build");
-  const pair = { server: hostname(), ours: currentBuild, theirs };
-  return {
-    ...core,
-    isOtherBuild: true,
-    handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
-      (await askOtherBuild(pair, name, argument, () => core.handle(name, argument))) as RequestReply<N>,
-  };
 }
 
 /** Returns the server that a command is for, or an empty string. */

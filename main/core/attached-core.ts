@@ -38,10 +38,7 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
     ...createDesktopHandlers(deps.shell.desktop),
     "secrets:read": () => vault.read(),
     "secrets:forget": ({ name }) => vault.forget(name).then(() => vault.read()),
-    "catalogue:read": async ({ language }) => {
-      const theirs = session?.isOtherBuild === true ? await forward("catalogue:read", { language }) : null;
-      return { ...(theirs?.ok === true && theirs.value), ...(await loadMessages(language)) };
-    },
+    "catalogue:read": ({ language }) => loadMessages(language),
     "question:list": async () => {
       const theirs = await forward("question:list", undefined);
       return [...prompts.open(), ...(theirs.ok ? theirs.value : [])];
@@ -54,8 +51,7 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
 
   return {
     preferences: context.preferences,
-    describeService: () =>
-      session && { build: session.hello, isLocal: address.login === null, isReplaced: session.hello.isReplaced },
+    describeService: () => session && { build: session.hello, isReplaced: session.hello.isReplaced },
     connect: async () => {
       // The SSH connection may be dead without knowing it.
       const link = session === null || address.login === null ? null : access.node(address.login.host).state();

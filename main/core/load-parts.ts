@@ -7,7 +7,15 @@ import { parseJson } from "../ipc/control-protocol";
 
 /** A process that may run for long calls this at its start, because an upgrade may later replace the files. */
 export async function loadAllParts(): Promise<void> {
-  await Promise.all([loadEngines(), import("../import/read-hosts"), import("mysql2"), import("nodemailer")]);
+  await Promise.all([
+    loadEngines(),
+    import("../import/read-hosts"),
+    import("../report/html"),
+    import("../report/scheduled/service-report"),
+    import("../incidents/html"),
+    import("mysql2"),
+    import("nodemailer"),
+  ]);
 }
 
 /** If the inventory cannot be read here, all engines are loaded. The core then restores it, or says why it cannot. */

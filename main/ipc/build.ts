@@ -1,4 +1,5 @@
 // Tells the builds of Evenkeel apart. Those between two releases share a version, and differ in their commit.
+import { createMessage, type Message } from "../../contract/i18n/message";
 import { version } from "../../package.json";
 
 export interface Build {
@@ -12,16 +13,21 @@ declare const EVENKEEL_COMMIT: Omit<Build, "version"> | undefined;
 
 export const currentBuild: Build = { version, ...(typeof EVENKEEL_COMMIT === "undefined" ? {} : EVENKEEL_COMMIT) };
 
-/** Every release before 0.2.0 has this version, and states no commit. */
-export const earliestBuild: Build = { version: "0.1.0" };
-
-export function isSameBuild(one: Build, other: Build): boolean {
-  return one.version === other.version && one.commit === other.commit;
+/** Only equal builds work together, so that nobody approves a plan of which they see a part. Returns the side to upgrade. */
+export function checkBuild(server: string, theirs: Build, ours = currentBuild): Message | null {
+  if (isSameBuild(theirs, ours)) return null;
+  const older = isNewerBuild(theirs, ours) ? "client" : "server";
+  return createMessage(`attach/upgrade-${older}`, { server, theirs: formatBuild(theirs), ours: formatBuild(ours) });
 }
 
-export function isNewerBuild(one: Build, other: Build): boolean {
+function isSameBuild(one: Build, other: Build): boolean {
+  const areCommitsKnown = one.commit !== undefined && other.commit !== undefined;
+  return one.version === other.version && (!areCommitsKnown || one.commit === other.commit);
+}
+
+function isNewerBuild(one: Build, other: Build): boolean {
   if (one.version !== other.version) return one.version.localeCompare(other.version, "en", { numeric: true }) > 0;
-  return (one.committedAtMs ?? 0) > (other.committedAtMs ?? Infinity);
+  return (one.committedAtMs ?? 0) > (other.committedAtMs ?? 0);
 }
 
 export function formatBuild(build: Build): string {

@@ -5,7 +5,6 @@ import type { Message } from "../../contract/i18n/message";
 import type { EventName, RequestName } from "../../contract/ipc/channel-names";
 import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import { isLockHeld } from "../store/lock";
-import { currentBuild } from "./build";
 import {
   type ControlAnswer,
   type TransferredFile,
@@ -61,7 +60,7 @@ export function createControlClient(stream: Duplex, token: string, lostMessage: 
       if (isClosed) return resolve(lost);
       lastId += 1;
       waiting.set(lastId, resolve);
-      sendJsonLine(stream, { token, version: currentBuild.version, id: lastId, name, argument, file });
+      sendJsonLine(stream, { token, id: lastId, name, argument, file });
     });
   return {
     send,

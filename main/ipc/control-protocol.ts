@@ -5,7 +5,7 @@ import type { Message } from "../../contract/i18n/message";
 import type { RequestFailure } from "../../contract/ipc/channels";
 import { teamRoleSchema } from "../../contract/model/ssh/server";
 
-const buildSchema = z.object({
+export const buildSchema = z.object({
   version: z.string(),
   commit: z.string().optional(),
   committedAtMs: z.number().optional(),
@@ -21,27 +21,19 @@ export const controlSocketInfoSchema = z.object({
   address: z.string(),
   token: z.string(),
   isService: z.boolean().optional(),
-  build: buildSchema.optional(),
-  program: z.object({ path: z.string(), stamp: z.string().nullable() }).optional(),
+  build: buildSchema,
+  program: z.object({ path: z.string(), stamp: z.string().nullable() }),
 });
 
-/** Rises only if a client and a server of different versions can no longer work together. */
-export const protocolVersion = 1;
-
-/**
- * Leaves a connection only a viewer's rights, for good. It is a request and not a flag, because an earlier release refuses an
- * unknown request but ignores an unknown key.
- */
+/** Leaves a connection only a viewer's rights, for good. */
 export const becomeViewerRequest = "become-viewer";
 
 /** The reply to `hello`, which also subscribes a client to all events. */
 export const helloSchema = buildSchema.extend({
-  protocol: z.number(),
   /** Whether other code has been installed since the server started. */
-  isReplaced: z.boolean().optional(),
+  isReplaced: z.boolean(),
   person: z.string(),
   role: teamRoleSchema,
-  requests: z.array(z.string()),
   nowMs: z.number(),
 });
 export type ServerHello = z.infer<typeof helloSchema>;
@@ -62,8 +54,6 @@ export function createFailure(kind: RequestFailure["kind"], sentence: Message): 
 
 export const controlRequestSchema = z.object({
   token: z.string(),
-  /** That of the client. Missing before 0.2.0. */
-  version: z.string().optional(),
   id: z.number(),
   name: z.string(),
   argument: z.unknown().optional(),

@@ -5,9 +5,8 @@ import type { Build } from "./build";
 
 export interface RunningService {
   readonly build: Build;
-  readonly isLocal: boolean;
-  /** Whether other code has been installed since it started. Unknown before 0.2.0. */
-  readonly isReplaced: boolean | undefined;
+  /** Whether other code has been installed since it started. */
+  readonly isReplaced: boolean;
 }
 
 /**

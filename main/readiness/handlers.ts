@@ -5,10 +5,7 @@ import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import type { Services } from "../services";
 import type { ReadinessChecker } from "./checker";
 
-type RequestName = Exclude<
-  Extract<keyof IpcRequestHandlers, `readiness:${string}` | "host:predict">,
-  "readiness:accept"
->;
+type RequestName = Extract<keyof IpcRequestHandlers, `readiness:${string}` | "host:predict">;
 
 export function createReadinessHandlers(
   deps: Pick<Services, "inventory"> & { readonly readiness: ReadinessChecker },

@@ -1,5 +1,4 @@
 import { useEffect, useEffectEvent, useMemo, useState } from "react";
-import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import type { MetricHistory } from "../../contract/model/history/metric-history";
 import { request } from "../api";
 import { getChartTimeSpan, type TimeSpan } from "../charts/history-model";
@@ -37,14 +36,12 @@ export function useMetricHistory(
     if (seriesKey === "") return;
     let isCancelled = false;
     const read = async (): Promise<void> => {
-      const reply = await readHistory(
-        {
-          clusterId,
-          series: seriesKey.split("\n"),
-          fromMs: (beforeMs ?? Date.now()) - spanMs,
-        },
-        hoursKey?.split(",").map(Number),
-      );
+      const reply = await request("history:read", {
+        clusterId,
+        series: seriesKey.split("\n"),
+        fromMs: (beforeMs ?? Date.now()) - spanMs,
+        hoursOfDay: hoursKey?.split(",").map(Number),
+      });
       if (!isCancelled && reply.ok) setHistory(reply.value);
     };
     void read();
@@ -74,13 +71,4 @@ export function usePeriodHistory(
     return history && getChartTimeSpan(history, healthLevelSeriesId, period.spanMs);
   }, [history, period]);
   return { history, span };
-}
-
-/** A server before 0.2.0 refuses `hoursOfDay`, and is then asked for all hours. */
-async function readHistory(
-  whole: RequestInput<"history:read">,
-  hoursOfDay: number[] | undefined,
-): Promise<RequestReply<"history:read">> {
-  const part = hoursOfDay === undefined ? null : await request("history:read", { ...whole, hoursOfDay });
-  return part?.ok === true ? part : request("history:read", whole);
 }

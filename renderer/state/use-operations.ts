@@ -5,7 +5,7 @@ import { request } from "../api";
 
 const readIntervalMs = 2_000;
 
-/** Follows the operations that last. A server of an earlier release refuses the request, and so has none. */
+/** Follows the operations that last. */
 export function useLastingOperations(): readonly Operation[] {
   const [operations, setOperations] = useState<readonly Operation[]>([]);
   useEffect(() => {

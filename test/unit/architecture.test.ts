@@ -34,7 +34,7 @@ const features = {
   "client-check": ["canary/approval", "handlers", "interruption/", "query/statement", "silence", "start"],
   attach: ["control-server", "open-stream", "restrict-reply", "roles", "server-session", "tickets", "within-role"],
   discover: ["find-cluster", "follow/start", "merge", "preview-cluster", "rediscover"],
-  import: ["decode", "handlers", "read-hosts", "yaml-reader"],
+  import: ["handlers", "read-hosts", "yaml-reader"],
   preflight: ["plan-summary", "preflight", "suggestion-checker", "trials"],
   load: ["activity-document", "activity-report", "handlers", "server-load"],
   investigate: ["blind-spots", "investigator", "rejected-file", "start", "start-obstacles"],
@@ -54,11 +54,11 @@ const features = {
   report: [
     "export-metrics",
     "export-readiness",
-    "first-page/html",
     "first-page/model",
     "export-report",
     "formatter",
-    "html-page",
+    "html/document",
+    "html/first-page",
     "markdown-text",
     "pdf-printer",
     "scheduled/",
@@ -78,7 +78,7 @@ const features = {
   ],
   config: ["handlers", "schema", "yaml-file"],
   automatic: ["fence-watcher", "handlers", "scheduler", "sign-of-life", "start"],
-  incidents: ["activity", "export", "handlers", "read-pasts", "service-report"],
+  incidents: ["activity", "export", "handlers", "html", "read-pasts", "service-report"],
 };
 
 /** The folders of `main/engine/shared` that engines may import whole. See docs/development/adding-an-engine.md. */
@@ -223,7 +223,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "zustand",
   ],
   // This folder reads files that users name or can modify, without blocking indefinitely.
-  "main/files/": ["main/files/", "node:"],
+  "main/files/": ["main/files/", "@exodus/bytes/encoding.js", "node:"],
   "main/ssh/": [
     "contract/",
     "main/clock",
@@ -232,6 +232,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/limiter",
     "main/ssh/",
     "ssh2",
+    "@exodus/bytes/encoding.js",
     "bcrypt-pbkdf",
     "hash-wasm/dist/argon2.umd.min.js?raw",
     "node:",
@@ -385,7 +386,6 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/files/",
     "main/import/",
     "csv-parse/sync",
-    "iconv-lite",
     "smol-toml",
     "yaml",
     "fast-xml-parser",
@@ -451,6 +451,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "node:",
   ],
   "main/report/": ["contract/", "main/problems/origins", "main/report/", "node:crypto", "node:net"],
+  "main/report/html/": ["contract/", "main/report/", "node:crypto", "node:fs", "react", "react-dom/server"],
   "main/monitor/": [
     "contract/",
     "main/assess/",
@@ -465,7 +466,14 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/ssh/ssh-error",
   ],
   "main/monitor/server-readings": ["main/engine/api/", "zod"],
-  "main/incidents/": ["contract/", "main/incidents/", "main/load/activity-document", "main/report/", "node:crypto"],
+  "main/incidents/": [
+    "contract/",
+    "main/incidents/",
+    "main/load/activity-document",
+    "main/report/",
+    "node:crypto",
+    "react",
+  ],
   "main/ipc/": ["contract/", "main/files/", "main/ipc/", "main/store/lock", "main/store/secrets", "zod", "node:"],
   "main/attach/": wiring,
   "main/automatic/": wiring,

@@ -32,7 +32,7 @@ export const applicationRequests = {
     catalogueSchema,
   ]),
   "preferences:read": defineRequest(() => [voidSchema, preferencesSchema]),
-  /** Leaves the read-only environments and clusters alone, which an older client would not send. */
+  /** Leaves the read-only environments and clusters alone. They have requests of their own. */
   "preferences:write": defineRequest(() => [preferencesSchema.strict(), preferencesSchema]),
   /** Without a cluster, for all clusters. Null limits remove the setting. */
   "thresholds:write": defineRequest(() => [

@@ -55,14 +55,6 @@ export const clusterRequests = {
     voidSchema,
   ]),
   "drift:read": defineRequest(() => [clusterId.extend({ isFresh: z.boolean() }), driftReportSchema]),
-  "drift:accept": defineRequest(() => [
-    clusterId.extend({
-      codes: z.array(z.string().max(64)).min(1).max(1_000),
-      isAccepted: z.boolean(),
-      reason: freeTextSchema.max(2_000),
-    }),
-    driftReportSchema,
-  ]),
 
   "fleet:read": defineRequest(() => [voidSchema, z.array(clusterSummarySchema)]),
   /** The state of the cluster with this name or ID, or of all clusters. */

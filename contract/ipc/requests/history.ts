@@ -94,8 +94,6 @@ export const historyRequests = {
         hasEvidence: z.boolean().optional(),
         /** The time zone of HTML, PDF and Markdown. The default is that of this computer. */
         timeZone: z.string().max(64).refine(isTimeZone).optional(),
-        /** The schema version of a JSON report. The default is 2. */
-        schemaVersion: z.literal([1, 2]).optional(),
       })
       .strict(),
     /** The path of the saved report; null if the user cancelled the save dialog. */

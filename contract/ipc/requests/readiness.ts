@@ -1,10 +1,8 @@
 import { z } from "zod";
-import { freeTextSchema } from "../../model/free-text";
 import { escapeInvisibleChars } from "../../logic/escape-invisible";
 import {
   clusterLossSchema,
   hostLabelKindSchema,
-  maxRiskAcceptanceDays,
   readinessSchema,
   hostShutdownImpactSchema,
 } from "../../model/readiness";
@@ -25,26 +23,6 @@ export const readinessRequests = {
   "host:predict": defineRequest(() => [
     z.object({ node: z.string().max(255), poll: z.enum(["last", "sample"]) }).strict(),
     z.array(hostShutdownImpactSchema),
-  ]),
-  /** Accepts risks of the last check. A null decision takes their acceptance back. */
-  "readiness:accept": defineRequest(() => [
-    z
-      .object({
-        clusterId: z.string().max(64),
-        codes: z.array(z.string().max(64)).min(1).max(1_000),
-        decision: z
-          .object({
-            reason: freeTextSchema.trim().min(1).max(2_000),
-            forMs: z
-              .number()
-              .min(60_000)
-              .max(maxRiskAcceptanceDays * 86_400_000),
-          })
-          .strict()
-          .nullable(),
-      })
-      .strict(),
-    readinessSchema,
   ]),
   /** Records the machine, rack or zone of hosts. A null name removes the label. */
   "readiness:label": defineRequest(() => [

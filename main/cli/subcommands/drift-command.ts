@@ -8,25 +8,14 @@ export const driftCommand: CliCommandUsingBackend = {
   name: "drift",
   arguments: "[cluster]",
   assumesOnlyCluster: true,
-  options: ["accept-difference", "revoke", "reason"],
-  examples: ["drift orders", "drift orders --accept-difference 5c1f09ab --reason reporting"],
+  options: [],
+  examples: ["drift orders"],
   access: "read",
   promptsForSecrets: true,
-  run: async (context, [cluster = ""], options) => {
+  run: async (context, [cluster = ""]) => {
     const { deps, translate } = context;
     const clusterId = await resolveClusterId(context, cluster);
-    let report = await sendCoreRequest(context, "drift:read", { clusterId, isFresh: true });
-    for (const [codes, isAccepted] of [
-      [options["accept-difference"], true],
-      [options.revoke, false],
-    ] as const)
-      if (codes !== undefined)
-        report = await sendCoreRequest(context, "drift:accept", {
-          clusterId,
-          codes: [...codes],
-          isAccepted,
-          reason: options.reason ?? "",
-        });
+    const report = await sendCoreRequest(context, "drift:read", { clusterId, isFresh: true });
     const { entries, gaps, serverCount } = report;
     const count = entries.filter(({ acceptance }) => acceptance === null).length;
     const code = count > 0 ? 1 : serverCount === 0 || gaps.length > 0 ? 3 : 0;
@@ -66,6 +55,6 @@ export const driftCommand: CliCommandUsingBackend = {
       deps.out(`${entry.code}  ${entry.setting}`);
       printGuide(context, entry.correction);
     }
-    return (options["accept-difference"] ?? options.revoke) === undefined ? code : 0;
+    return code;
   },
 };

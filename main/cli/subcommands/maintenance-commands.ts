@@ -1,6 +1,6 @@
 import { formatSharedReason } from "../../../contract/logic/shared-text";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
+import type { RequestInput } from "../../../contract/ipc/channels";
 import { createMessage } from "../../../contract/i18n/message";
 import {
   recurrenceSchema,
@@ -129,23 +129,17 @@ async function changeNamed(context: CommandContext, node: string, change: Window
   if (change.kind === "end") {
     await sendCoreRequest(context, "maintenance:end", { node });
     await readSharedWindows(context, node);
-    const open = (await listWindows(context)).filter((one) => one.node === node && one.untilMs !== null);
+    const open = (await sendCoreRequest(context, "windows:list", undefined)).filter(
+      (one) => one.node === node && one.untilMs !== null,
+    );
     clusters = clusters.filter(({ name }) => open.some(({ cluster }) => cluster === name));
   } else if (clusters.length === 0) return failCommand(context, createMessage("request/node-unknown", { node }));
   for (const { clusterId } of clusters) await sendCoreRequest(context, "windows:schedule", { clusterId, node, change });
 }
 
-/** A server of an earlier version lacks this request, and has no windows. */
-async function listWindows({ core, deps, translate }: CommandContext): Promise<RequestOutput<"windows:list">> {
-  const reply = await core.handle("windows:list", undefined);
-  if (reply.ok) return reply.value;
-  if (reply.sentence.code !== "attach/upgrade-server") deps.err(translate(reply.sentence));
-  return [];
-}
-
 async function printMaintenance(context: CommandContext): Promise<void> {
   const ofHosts = await sendCoreRequest(context, "maintenance:list", undefined);
-  const windows = await listWindows(context);
+  const windows = await sendCoreRequest(context, "windows:list", undefined);
   context.data({
     maintenance: ofHosts.map(({ node, untilMs, reason, operator }) => ({ host: node, untilMs, reason, operator })),
     windows: windows.map(({ node, sinceMs: _sinceMs, ...rest }) => ({ host: node, ...rest })),

@@ -11,7 +11,6 @@ export const mcpCommand: StandaloneCommand = {
     // The core is loaded now, because an upgrade may replace its files before the first call.
     const [{ serveMcp }, { loadAllParts }] = await Promise.all([import("../mcp/mcp-server"), import("../open-core")]);
     await loadAllParts();
-    await serveMcp(output, options);
-    return 0;
+    return serveMcp(output, options);
   },
 };

@@ -1,5 +1,4 @@
 import { createMessage, messageSchema } from "../../../contract/i18n/message";
-import { describeAcceptance } from "../../../contract/logic/acceptance";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import {
   describeReadiness,
@@ -12,16 +11,9 @@ import {
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { hostLabelKinds } from "../../../contract/model/choices";
 import type { HealthLevel } from "../../../contract/model/health";
-import {
-  maxRiskAcceptanceDays,
-  readinessProgressSchema,
-  type ClusterReadiness,
-  type Readiness,
-  type ReadinessRisk,
-} from "../../../contract/model/readiness";
+import { readinessProgressSchema, type ClusterReadiness, type Readiness } from "../../../contract/model/readiness";
 import { failCommand, resolveClusterId, sendCoreRequest, UsageError, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
-import { parseDurationMs } from "../duration";
 import { addTranslatedText, printTable } from "../output";
 import { printReadiness } from "../readiness-text";
 import { suggestCorrections } from "../suggest";
@@ -30,9 +22,6 @@ import { nagiosStatusNames } from "./status-commands";
 import { rateLosses } from "../../../contract/logic/host-stop";
 
 const exitCodes: Readonly<Record<HealthLevel, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
-
-/** The codes that an operator has just read are still good. */
-const maxAgeForAcceptingMs = 3_600_000;
 
 export const readinessCommands: readonly CliCommandUsingBackend[] = [
   {
@@ -52,18 +41,6 @@ export const readinessCommands: readonly CliCommandUsingBackend[] = [
     access: "read",
     promptsForSecrets: true,
     run: predictLoss,
-  },
-  {
-    name: "readiness accept",
-    arguments: "<cluster> [risk...]",
-    options: ["reason", "for", "revoke"],
-    examples: [
-      "readiness accept cache backup --reason 'can be rebuilt' --for 180d",
-      "readiness accept cache --revoke backup",
-    ],
-    access: "read",
-    promptsForSecrets: true,
-    run: acceptRisks,
   },
   {
     name: "readiness label",
@@ -190,55 +167,6 @@ async function resolveHosts(context: CommandContext, names: readonly string[]): 
     return failCommand(context, createMessage("cli/readiness.place-unknown", { name }), ...hints);
   });
   return [...new Set(nodes)];
-}
-
-async function acceptRisks(
-  context: CommandContext,
-  [cluster = "", ...names]: readonly string[],
-  options: ParsedCliOptions,
-): Promise<number> {
-  const { deps, translate } = context;
-  const { revoke = [] } = options;
-  if (names.length + revoke.length === 0)
-    throw new UsageError([createMessage("cli/missing-argument", { name: "RISK" })]);
-  const decision = names.length === 0 ? null : parseDecision(options);
-  const clusterId = await resolveClusterId(context, cluster);
-  const risks = (await checkWithProgress(context, [clusterId], maxAgeForAcceptingMs)).clusters[0]?.risks ?? [];
-  const [accepted, revoked] = [findCodes(context, cluster, risks, names), findCodes(context, cluster, risks, revoke)];
-  if (accepted.length > 0) await sendCoreRequest(context, "readiness:accept", { clusterId, codes: accepted, decision });
-  if (revoked.length > 0)
-    await sendCoreRequest(context, "readiness:accept", { clusterId, codes: revoked, decision: null });
-  const { clusters } = await sendCoreRequest(context, "readiness:read", undefined);
-  const changed = (clusters.find((one) => one.clusterId === clusterId)?.risks ?? []).filter(
-    ({ code }) => accepted.includes(code) || revoked.includes(code),
-  );
-  context.data(addTexts(context, { risks: changed }));
-  for (const { code, problem, acceptance } of changed) {
-    if (acceptance === null) deps.out(translate(createMessage("cli/readiness.revoked", { code })));
-    else deps.out(`${translate(problem)} (${code}): ${translate(describeAcceptance(acceptance))}`);
-  }
-  return 0;
-}
-
-function parseDecision(options: ParsedCliOptions): { reason: string; forMs: number } {
-  const reason = options.reason?.trim() ?? "";
-  if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
-  if (options.for === undefined) throw new UsageError([createMessage("cli/missing-option", { name: "--for" })]);
-  return { reason, forMs: parseDurationMs("--for", options.for, maxRiskAcceptanceDays, "cli/expected.acceptance") };
-}
-
-function findCodes(
-  context: CommandContext,
-  cluster: string,
-  risks: readonly ReadinessRisk[],
-  names: readonly string[],
-): string[] {
-  return names.flatMap((name) => {
-    const named = risks.filter(({ code, question }) => code === name || question === name);
-    if (named.length > 0) return named.map(({ code }) => code);
-    const codes = risks.map(({ code }) => code).join(", ");
-    return failCommand(context, createMessage("cli/readiness.risk-unknown", { cluster, name, codes }));
-  });
 }
 
 async function labelHosts(

@@ -111,7 +111,7 @@ export function writeReadinessReport(
 export const reportCommand: CliCommandUsingBackend = {
   name: "report",
   arguments: "[cluster]",
-  options: ["format", "out", "since", "month", "time-zone", "anonymous", "evidence", "schema"],
+  options: ["format", "out", "since", "month", "time-zone", "anonymous", "evidence"],
   examples: [
     "report orders --since 1w --out orders.pdf",
     "report --month last --out fleet.pdf",
@@ -121,9 +121,6 @@ export const reportCommand: CliCommandUsingBackend = {
   run: async (context, [name], options) => {
     const { deps, translate, language } = context;
     const format = parseFormat(options, reportFormatSchema.options);
-    const schemaVersion = parseChoice("--schema", options.schema ?? "2", ["1", "2"]) === "1" ? 1 : 2;
-    if (options.schema !== undefined && format !== "json")
-      throw new UsageError([createMessage("cli/option-needs", { name: "--schema", other: "--format json" })]);
     const timeZone = parseTimeZone(options);
     const period = parsePeriod(options, timeZone);
     const path = resolve(options.out ?? `${toFileName(name ?? "evenkeel")}.${format}`);
@@ -142,7 +139,6 @@ export const reportCommand: CliCommandUsingBackend = {
       ...period,
       isAnonymous: options.anonymous === true,
       hasEvidence: options.evidence === true,
-      schemaVersion,
       timeZone,
     });
     if (options.out === "-") return 0;

@@ -253,12 +253,9 @@ function toClusterData(
   { row, assessment, openRuns, status, ageMs, lateness }: PolledCluster,
 ): object {
   const { clusterId, name, engine, environment, tolerates, takenAt } = row;
-  // A `watch` before 0.2.0 does not say what its findings mean for clients.
-  const isUndeclared = assessment.findings.some(({ level, consequences }) => level !== "watch" && !consequences);
-  const service = judgeService(assessment);
   return {
     ...{ clusterId, name, engine, environment, ...status, tolerates, takenAt },
-    service: lateness !== null || (service === "all" && isUndeclared) ? "unknown" : service,
+    service: lateness === null ? judgeService(assessment) : "unknown",
     serviceBasis: isServiceMeasured(assessment) ? "measured" : "inferred",
     clientCheck: toClientCheckJson(context, assessment.clientCheck),
     stopped: findPlannedStop(assessment.findings)?.facts ?? null,

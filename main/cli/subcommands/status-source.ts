@@ -53,7 +53,7 @@ export function withClusterStatus(
       if (options.fresh || options["accept-host-key"] !== undefined) return null;
       if (findNewerFormatFile(directory, { skipDatabases: true }) !== null) return null;
       const core = await connectToRunningCore(directory);
-      if (core === null) return null;
+      if (core === null || "code" in core) return null;
       try {
         const reply = await core.handle("status:read", buildRequest(name));
         if (!reply.ok || shouldPollHere(reply.value)) return null;
@@ -75,13 +75,10 @@ function buildRequest(cluster: string | undefined, isFresh = false): RequestInpu
 
 /** Asks the core for the messages of the engines in a status, which is much faster than loading all engines. */
 async function fetchMessages(context: CommandContext, { clusters }: Status): Promise<Catalogue> {
-  const { core, language } = context;
   // A cluster's findings may also use the codes of another engine: "code":"linux/DiskFull"
   const mentioned = JSON.stringify(clusters).match(/(?<=")[a-z][a-z0-9-]*(?=\/)/g) ?? [];
   const prefixes = [...new Set([...clusters.map(({ summary }) => summary.engine), ...mentioned])];
-  const reply = await core.handle("catalogue:read", { language, prefixes });
-  // A process that was started before an upgrade may not know `prefixes`.
-  return reply.ok ? reply.value : sendCoreRequest(context, "catalogue:read", { language });
+  return sendCoreRequest(context, "catalogue:read", { language: context.language, prefixes });
 }
 
 /** This command may have a password or an agent that the running Evenkeel lacks. */

@@ -31,8 +31,10 @@ export function noteOutcome(record: LaneRecord, outcome: Outcome, intervalMs: nu
   const { lastWritten, open } = record;
   const { state, startedAtMs, endedAtMs } = outcome;
   const isOpen = open !== null && endedAtMs - open.untilMs <= maxDoubtMs;
+  // The first attempt also logs in, so a slow link alone can make it late.
+  const isFirstLogin = lastWritten === null && open !== null && !isLongEnough(open);
   if (state === "writing")
-    return { ...endPause(record, isOpen ? endedAtMs : null), last: outcome, lastWritten: outcome };
+    return { ...endPause(record, isOpen && !isFirstLogin ? endedAtMs : null), last: outcome, lastWritten: outcome };
   // Attempts overlap, so one can fail after a later one has succeeded.
   if (startedAtMs < (lastWritten?.endedAtMs ?? -Infinity)) return record;
   if (state === "unknown" && isOpen) return record;

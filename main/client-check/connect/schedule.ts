@@ -47,7 +47,8 @@ interface Surroundings {
 
 /** A port that replicas connect to is tried from their hosts, by the name that they use. */
 export function chooseTesters(endpoint: ClientEndpoint, { openTo }: PortRecord, around: Surroundings): PortTarget {
-  const { node, port } = endpoint;
+  const { node, port, isTestHarmful } = endpoint;
+  if (isTestHarmful) return { ...endpoint, testers: [] };
   const links = around.links.filter(({ from, to, target }) => to === node && from !== node && target.port === port);
   const replicas = groupBy(links, ({ from }) => from).flatMap(([first]) => (around.isReady(first.from) ? first : []));
   const [link] = replicas;

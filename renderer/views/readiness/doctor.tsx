@@ -23,7 +23,7 @@ const levelByStatus: Readonly<Record<PreflightStatus, HealthLevel>> = {
 };
 const wrappingStyle = { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } as const;
 
-/** Gives on request what `evenkeel doctor` prints: for every recovery, whether it could be planned. */
+/** Gives on request what `evenkeel readiness recoveries` prints: for every recovery, whether it could be planned. */
 export function Doctor({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { t } = useTranslator();
   const [isRequested, setRequested] = useState(false);

@@ -36,7 +36,6 @@ describe("a mistake on the command line", () => {
       ["report --format xlsx", 'Invalid value "xlsx" for --format: expected html | pdf'],
       ["report --since 1y", 'Invalid value "1y" for --since: expected a period'],
       ["report --since 401d", "at most 400d"],
-      ["report --schema 1", "The option --schema must be used together with --format json."],
       ["report --out", "--out needs a value."],
       ["report --anonymous=no", "--anonymous takes no value."],
       ["maintenance keel-1 --for 30s --reason x", 'Invalid value "30s" for --for'],

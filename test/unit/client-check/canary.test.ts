@@ -13,14 +13,17 @@ const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const pass = (seconds) => vi.advanceTimersByTimeAsync(seconds * 1_000);
 
 /** `site.answer(from, to)` says what the network and the server do with a request. */
-async function startCanary({ clientAddress, isCache } = {}) {
+async function startCanary({ clientAddress, isCache, loginMs = 0 } = {}) {
   const site = { leaders: ["a"], tokens: {}, writers: [], isSshSilent: false, answer: () => "ok" };
   const getHost = (node) => ({
     node,
     state: () => ({ state: site.hostsOff?.includes(node) ? "broken" : "ready" }),
     read: () => (site.isSshSilent ? wait(60_000) : Promise.resolve()),
   });
+  const loggedIn = new Set();
   async function call({ node: from }, { to }, deadlineMs) {
+    if (loginMs > 0 && !loggedIn.has(from + to)) await wait(loginMs);
+    loggedIn.add(from + to);
     const answer = site.isSshSilent ? "silent" : site.answer(from, to);
     await wait(answer === "silent" ? deadlineMs : 5);
     if (answer === "refused") throw new SshError("dial-refused", from, { problem: "Connection refused" });
@@ -75,6 +78,11 @@ it.each(["refused", "silent"])("measures an outage until a successor writes, if 
   expect(canary.getStatus()).toMatchObject({ state: "writing", failure: null });
   expect(Math.abs(listSeconds()[0] - 20)).toBeLessThanOrEqual(1);
   expect([canary.takeLosses(), canary.measureSilenceMs("b", "a")]).toEqual([[], 0]);
+});
+
+it("does not take its own first login for a pause", async () => {
+  const { canary, listSeconds } = await startCanary({ loginMs: 2_400 });
+  expect([canary.getStatus().state, listSeconds()]).toEqual(["writing", []]);
 });
 
 it("reports the writes that a successor lacks", async () => {

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { openAccess, rateServer } from "./fake-access";
 
 /** `answer` gives the outcome of a connection to a host's port. Each poll is a minute after the last. */
@@ -27,6 +27,14 @@ it("one closed port is degraded, and all are an outage", async () => {
   expect(await follow(closing([]))()).toEqual([]);
   expect(await follow(closing(["b"]))()).toEqual(["degraded b"]);
   expect(await follow(closing(["a", "b", "c"]))()).toEqual(["critical a", "critical b", "critical c"]);
+});
+
+it("does not try a port whose server a test would harm", async () => {
+  const dial = vi.fn(() => "refused");
+  const { poll } = openAccess({ nodes: ["a", "b"], dial, isWatching: false, nowMs: () => 0 });
+  const endpoint = { member: "a", node: "a", host: "a", port: 3306, isForMembers: true, isTestHarmful: true };
+  expect(await poll({ endpoints: [endpoint] })).toEqual([]);
+  expect(dial).not.toHaveBeenCalled();
 });
 
 it("a host that is cut off altogether has no closed port", async () => {

@@ -10,11 +10,11 @@ import { isStale } from "../../../contract/logic/level";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { teamRoles } from "../../../contract/model/ssh/server";
 import { createRowBatcher } from "../../../main/attach/row-batches";
-import { checkHello, shiftDeadlines, startServerSession } from "../../../main/attach/server-session";
+import { shiftDeadlines, startServerSession } from "../../../main/attach/server-session";
 import { createSessionServer } from "../../../main/attach/sessions";
 import { getTicketPath, redeemTicket } from "../../../main/attach/tickets";
 import { createCore } from "../../../main/core/core";
-import { protocolVersion } from "../../../main/ipc/control-protocol";
+import { checkBuild } from "../../../main/ipc/build";
 import { getOperatorName, runAsCaller } from "../../../main/ipc/caller";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 import "../../../tools/setup/all-engines";
@@ -42,7 +42,6 @@ async function startServer(replies = {}) {
   const handle = (name, argument) => (reached.push(name), replies[name] ?? core.handle(name, argument));
   const sessions = createSessionServer({
     directory,
-    version: "1.0.0",
     core: { ...core, handle },
     isWatching: true,
     failed: expect.unreachable,
@@ -58,7 +57,7 @@ async function startServer(replies = {}) {
     attachesAsViewer = false,
   ) =>
     startServerSession(
-      { version: "1.0.0", shell, attachesAsViewer },
+      { shell, attachesAsViewer },
       "ops-1",
       { stream: connect(join(directory, "s")), token },
       () => undefined,
@@ -141,28 +140,15 @@ it("accepts as a ticket only a private directory, and only once", () => {
   ]);
 });
 
-it("says which side to upgrade", () => {
-  const hello = { version: "9.0.0", person: "ann", role: "view", requests: [], nowMs: 0, protocol: protocolVersion };
-  expect(checkHello("s", { ok: true, value: hello })).toEqual(hello);
-  expect(checkHello("s", { ok: true, value: { ...hello, protocol: protocolVersion + 1 } }).code).toBe(
-    "attach/upgrade-client",
-  );
-  expect(checkHello("s", { ok: false, sentence: { code: "cli/other-command-running" } }).code).toBe(
-    "attach/upgrade-server",
-  );
-});
-
-it("tells a client before 0.2.0 to upgrade for a retired request, and gives it only proved causes", async () => {
-  const causes = [{ certainty: "likely" }, { certainty: "proved" }, {}];
-  const { attach, address } = await startServer({ "findings:investigate": { ok: true, value: { causes } } });
-  const socket = connect(address);
-  const ask = async (name) => {
-    socket.write(`${JSON.stringify({ token: "admin", id: 1, name })}\n`);
-    return JSON.parse(String(await once(socket, "data"))).reply;
-  };
-  expect((await ask("maintenance:plan")).sentence.code).toBe("attach/upgrade-client");
-  expect((await ask("findings:investigate")).value.causes).toEqual(causes.slice(1));
-  expect((await (await attach("admin")).handle("findings:investigate")).value.causes).toEqual(causes);
+it.each([
+  [{ version: "0.3.0", commit: "c", committedAtMs: 3 }, "attach/upgrade-server"],
+  [{ version: "0.10.0", commit: "a", committedAtMs: 1 }, "attach/upgrade-client"],
+  [{ version: "0.4.0", commit: "a", committedAtMs: 1 }, "attach/upgrade-server"],
+  [{ version: "0.4.0", commit: "c", committedAtMs: 3 }, "attach/upgrade-client"],
+  [{ version: "0.4.0", commit: "b", committedAtMs: 2 }, undefined],
+  [{ version: "0.4.0" }, undefined],
+])("says which side to upgrade for the server %j", (theirs, code) => {
+  expect(checkBuild("s", theirs, { version: "0.4.0", commit: "b", committedAtMs: 2 })?.code).toBe(code);
 });
 
 it("judges the age of a poll by the server's clock", () => {

@@ -25,18 +25,18 @@ it("says that it knows nothing about a cluster that it cannot reach, once", asyn
 
 it("keeps an acceptance until its end date, and records it", async () => {
   const { evenkeel, editJson, readLog } = openFixture(release);
-  const accept = (...words) => evenkeel("readiness", "accept", "orders", ...words);
+  const accept = (...words) => evenkeel("accept", "orders", ...words);
   const isAccepted = async () => {
     const [{ risks }] = JSON.parse((await evenkeel("readiness", "orders", "--last", "--json")).out).clusters;
     return risks.find(({ question }) => question === "host-loss").acceptance !== null;
   };
-  expect(await accept("host-loss", "--reason", "retired")).toMatchObject({
+  expect(await accept("host-loss", "--for", "1d")).toMatchObject({
     code: 3,
-    out: expect.stringContaining("--for"),
+    out: expect.stringContaining("--reason"),
   });
   expect(await accept("hostloss", "--reason", "retired", "--for", "1d")).toMatchObject({
     code: 3,
-    out: expect.stringMatching(/has no risk hostloss\. Its risks are: .*host-loss-/),
+    out: expect.stringContaining("hostloss"),
   });
   expect(await accept("host-loss", "--reason", "retired", "--for", "1d")).toMatchObject({ code: 0 });
   expect(JSON.stringify(readLog("changes.log").at(-1))).toMatch(

@@ -4,7 +4,7 @@ import { listApprovalDemands } from "../../../contract/logic/approval";
 import { rankWarnings } from "../../../contract/logic/plan-facts";
 import { catalogues } from "../../../main/catalogue";
 import { foldWarnings } from "../../../renderer/views/recovery/lines-model";
-import { buildRecordedPlan } from "../../../tools/gallery/recorded-core";
+import { buildRecordedPlan } from "../../../tools/gallery/recorded-plans";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const forced = ["postgresql/primary-host-gone", "postgresql/failover-on-attestation", "p2"];

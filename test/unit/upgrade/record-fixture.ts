@@ -99,7 +99,7 @@ async function recordRoutineWork(cluster: EmbeddedCluster): Promise<void> {
   evenkeel("verify", "orders", "--schedule", "30d");
   const { entries } = JSON.parse(runCommand("drift", "orders", "--json").stdout);
   const { code } = entries.find(({ setting }) => setting === "work_mem");
-  evenkeel("drift", "orders", "--accept-difference", code, "--reason", "serves reports");
+  evenkeel("accept", "orders", code, "--reason", "serves reports");
 
   const { binDirectory, socketDirectory, postgresPort } = cluster.nodes[1];
   const dump = `${binDirectory}/pg_dump -h ${socketDirectory} -p ${postgresPort} -U ${superuser} postgres`;
@@ -114,7 +114,7 @@ function recordAcceptances(cluster: EmbeddedCluster): void {
   execFileSync("ssh", ["-F", sshConfigPath, "keel-2", `touch -d '40 days ago' ${dump}`]);
   runCommand("backups", "orders");
   evenkeel("accept", "orders", "Overdue", "--reason", "dumps are paused", "--for", "90d");
-  evenkeel("readiness", "accept", "orders", "rehearsal", "--reason", "planned for spring", "--for", "180d");
+  evenkeel("accept", "orders", "rehearsal", "--reason", "planned for spring", "--for", "180d");
 }
 
 /** Only JVM engines store dismissals. The request needs no running server, so the cluster is that of a recording. */

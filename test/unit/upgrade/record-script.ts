@@ -15,7 +15,7 @@ export function recordScript(run: RunCommand, doneRunId: string, openRunId: stri
     ...(hasPlatforms
       ? ["verify orders --last", "incidents", "incidents show last", "platform orders", "backups orders"]
       : []),
-    ...["status", "check", "doctor", "actions", "runs", "settings", "certificates", "dismiss"].map(
+    ...["status", "check", "readiness recoveries", "actions", "runs", "settings", "certificates"].map(
       (name) => `${name} orders`,
     ),
     "check no-such-cluster",

@@ -6,6 +6,10 @@ import { listTypedKeys } from "./json-keys";
 /** 0.2.0 gave a share of 0 for an outage, whose refused requests no server counts. The key could always be null. */
 const corrections = { ".incident.activity.period.failedRatio number": ".incident.activity.period.failedRatio" };
 
+/** The changelog gives the upgrade step for each of these. */
+const removedCommandPattern = /^(?:load|doctor|dismiss|readiness accept)\b/;
+const removedFlags = { report: ["--schema"], drift: ["--accept-difference", "--revoke", "--reason"] };
+
 describe.each(releases.slice(2))("a script written for format %s", (format) => {
   const { script, flagsByCommand } = readReleased(format);
 
@@ -13,6 +17,7 @@ describe.each(releases.slice(2))("a script written for format %s", (format) => {
     const fixture = openFixture(format);
     expect(script.length).toBeGreaterThan(20);
     for (const { line, code, keys, stored = {} } of script) {
+      if (removedCommandPattern.test(line)) continue;
       const result = await fixture.evenkeel(...line.split(" "), "--json");
       const value = JSON.parse(result.out);
       const found = listTypedKeys(value);
@@ -24,9 +29,11 @@ describe.each(releases.slice(2))("a script written for format %s", (format) => {
   it("finds every flag on the command that had it", async () => {
     const fixture = openFixture(format);
     for (const [command, flags] of Object.entries<string>(flagsByCommand)) {
+      if (removedCommandPattern.test(command)) continue;
+      const kept = flags.split(" ").filter((flag) => !removedFlags[command]?.includes(flag));
       const { out } = await fixture.evenkeel(...command.split(" ").filter(Boolean), "--help");
       expect(out).toContain(`evenkeel ${command}`);
-      expect([command, out.match(/--[a-z][a-z-]+/g)]).toEqual([command, expect.arrayContaining(flags.split(" "))]);
+      expect([command, out.match(/--[a-z][a-z-]+/g)]).toEqual([command, expect.arrayContaining(kept)]);
     }
   });
 });

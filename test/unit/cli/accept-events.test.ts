@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { dismissCommand } from "../../../main/cli/subcommands/dismiss-command";
+import { acceptCommand } from "../../../main/cli/subcommands/accept-command";
 import { checkCommand } from "../../../main/cli/subcommands/status-commands";
 import { catalogues } from "../../../main/catalogue";
+import { CommandAborted } from "../../../main/cli/context";
 import { addMessages } from "../../../main/cli/output";
 import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
@@ -18,6 +19,8 @@ async function run(command, clusterId, ...words) {
     "recovery:runs": [],
     "recovery:journal": { barred: null, problem: null },
     "damage:read": [],
+    "acceptances:list": [],
+    "drift:read": { entries: [] },
   };
   const [lines, dismissed] = [[], []];
   const handle = (channel, input) => {
@@ -30,31 +33,26 @@ async function run(command, clusterId, ...words) {
     deps: { out: (line) => lines.push(line) },
     translate: (message) => formatMessage(catalogues.en, "en", message),
     data: () => undefined,
+    styled: (line) => lines.push(line),
   };
   addMessages("en", catalogues.en);
-  await command.run(context, [cluster.name, ...words], {});
+  await command.run(context, [cluster.name, ...words], { reason: "seen" });
   return { lines, dismissed };
 }
 
 it.each(["job-failed", "job-vanished", "job-canceled", "started-without-state"])(
-  "lists the finding of the case %s, and dismisses it by the code that its remedy names",
+  "accepts the finding of the case %s by the code that its remedy names",
   async (name) => {
-    const listed = await run(dismissCommand, `flink/${name}`);
-    expect(listed).toEqual({ lines: [expect.stringMatching(/^\S+@\d+\tThe job “count”/)], dismissed: [] });
-    const [code, text] = listed.lines[0].split("\t");
-    expect((await run(checkCommand, `flink/${name}`)).lines[0]).toContain(`evenkeel accept ${name} ${code}`);
-    expect(await run(dismissCommand, `flink/${name}`, code)).toEqual({
-      lines: [`Dismissed: ${text}`],
-      dismissed: [code],
-    });
+    const [line] = (await run(checkCommand, `flink/${name}`)).lines;
+    const [, code] = new RegExp(`evenkeel accept ${name} (\\S+@\\d+)`).exec(line);
+    const listed = await run(acceptCommand, `flink/${name}`);
+    expect(listed).toEqual({ lines: expect.arrayContaining([expect.stringContaining(code)]), dismissed: [] });
+    expect((await run(acceptCommand, `flink/${name}`, code)).dismissed).toEqual([code]);
   },
 );
 
-it("refuses a code that no finding has, and offers none for a fault that lasts", async () => {
-  await expect(run(dismissCommand, "flink/job-failed", "12345678@1")).rejects.toThrow();
-  expect((await run(dismissCommand, "flink/restart-loop")).lines).toEqual([
-    expect.stringContaining("has no finding that can be dismissed"),
-  ]);
+it("refuses a code that no finding has", async () => {
+  await expect(run(acceptCommand, "flink/job-failed", "12345678@1")).rejects.toBeInstanceOf(CommandAborted);
 });
 
 it("prints the error of a failed job below its finding", async () => {
