@@ -1,7 +1,4 @@
 import type { Lab } from "../lab/start-lab";
-import type { Configurator } from "./configurations";
-import type { Configuration, Opening } from "./draw";
-import type { ServerProcess } from "./process-control";
 
 /** The rows that one server holds, and whether the server considers itself a leader. */
 export interface ServerContents {
@@ -9,16 +6,6 @@ export interface ServerContents {
   readonly isLeader: boolean;
   /** The rows in its relay log, which it has received and may not have applied. */
   readonly relayedIds?: ReadonlySet<number>;
-}
-
-/** Shell commands for a replica that receives into a relay log and applies from there. */
-export interface RelayLogScripts {
-  /** Prints the IDs of the complete transactions in the relay log, one per line. */
-  readonly read: string;
-  readonly stopApplier: string;
-  readonly stopReceiver: string;
-  /** Returns at once, and holds up the running applier for some seconds. */
-  readonly blockApplier: string;
 }
 
 export interface DrillClient {
@@ -29,29 +16,34 @@ export interface DrillClient {
   close(): void;
 }
 
-/** A lab cluster that a drill can run against, registered under its recipe name. */
-export interface DrillTarget extends ServerProcess {
-  /** The engine ID, if it differs from the recipe name. */
-  readonly engine?: string;
+/** The settings that a round has drawn for its cluster. */
+export type Configuration = Readonly<Record<string, string>>;
+
+/** A lab cluster, and how a client writes numbered rows to it. */
+export interface DrillTarget {
+  readonly engine: string;
+  /** The engine of a cluster on the same hosts that this one relies on. It is monitored too. */
+  readonly requiredEngine?: string;
   readonly hosts: readonly [string, ...string[]];
-  readonly configurator: Configurator;
+  /** The unit of the server that can lead. */
+  readonly unit: string;
+  /** The hosts that run that unit, if not all do. */
+  readonly unitHosts?: readonly string[];
+  /** True if every server takes writes, and passes them on to the leader. */
+  readonly forwardsWrites?: boolean;
   /** The action that hands leadership over as planned. */
-  readonly switchover: string;
-  /** The actions that replace a failed leader, in the order in which an operator tries them. */
-  readonly failovers: readonly string[];
-  /** The action that replaces an unreachable leader on the operator's word. */
+  readonly switchover?: string;
+  /** The action that replaces an unreachable leader on the operator's word. Absent if the engine elects its leader. */
   readonly attestedFailover?: string;
-  /** How long the engine's own failover can take. Absent if it has none. */
-  readonly failoverMs?: number;
-  /** How every round begins. Absent if any step may come first. */
-  readonly opening?: Opening;
-  readonly relayLog?: RelayLogScripts;
-  /** If true, the replicas' rows are compared with the leader's at the end of a round. */
-  readonly comparesReplicas?: boolean;
-  prepare(lab: Lab): Promise<void>;
-  connect(address: string, configuration?: Configuration): Promise<DrillClient>;
   /** The pause between two writes to one server, where five a second would be too many. */
   readonly writeIntervalMs?: number;
-  /** A shell command that prints the IDs stored on a server, one per line. */
-  readonly keptScript: string;
+  /** A shell command that prints the IDs in a server's own copy, one per line. */
+  readonly keptScript?: string;
+  /** Makes a place for the client's rows. */
+  prepare(lab: Lab): Promise<void>;
+  connect(address: string, lab: Lab, configuration?: Configuration): Promise<DrillClient>;
+}
+
+export function electsLeader({ attestedFailover }: DrillTarget): boolean {
+  return attestedFailover === undefined;
 }

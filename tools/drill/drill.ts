@@ -1,111 +1,91 @@
-import { parseArgs } from "node:util";
-import { defaultAutoRecoveryDelaySeconds } from "../../contract/model/automatic";
-import type { DrillTarget } from "./drill-target";
-import { drillFaults } from "./faults";
-import { measureFaults } from "./measure";
-import { continueInIsolation, drawDrillProfile } from "./processes";
-import { printSummary, readResults } from "./results";
-import { drillReturningPrimary, returningTargets } from "./returning-primary";
-import { searchForFaults } from "./search";
-import { drillTargets } from "./targets";
+// `npm run drill KIND CLUSTER...` exits with 1 if a round does not pass. See docs/development/drill.md.
+import { execFileSync } from "node:child_process";
+import { loadavg } from "node:os";
+import { describeHostProfile, drawHostProfile, type HostProfile } from "../lab/hosts/host-profile";
+import { checkoutDirectory } from "../lab/hosts/labs";
+import { parseDrillCommand, type DrillCommand } from "./command-line";
+import { drillKinds } from "./kinds";
+import { appendResult, describeResult, printSummary, readResults, type RoundResult } from "./results";
+import { buildLayers, buildWorker, startWorker, type Worker } from "./workers";
 
-/**
- * `npm run drill ENGINE... [-- --rounds N] [-- --seed N]` injects faults into real lab clusters while a client writes to
- * every server, and exits with 1 if a round fails.
- *
- * By default each round has one fault (`--fault NAME`) that lasts `--lasts SECONDS`, with automatic recovery after a
- * notice of `--notice SECONDS`. With `--by-hand`, automatic recovery is off and the first action suggested on the
- * overview page is run ten seconds after a finding appears. With `--fencing`, every server has a fencing command that
- * cuts the power of its host. The start check is installed, as `add` offers, unless `--no-start-check` is given. `--canary` installs a canary.
- *
- * With `--sequences`, each round draws a configuration and its steps from its own seed. The named clusters run
- * side by side, each for `--rounds N` or until `--minutes N` have passed. `--repeat ENGINE:SEED` runs that round first.
- * With `--failovers`, every round is a failure of the leader and a failover.
- * Each result is appended to the file `--results PATH`; `--summary` only prints the totals of that file.
- *
- * With `--returning-primary`, the built `evenkeel add` saves each cluster, and every round boots a replaced primary.
- */
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    rounds: { type: "string" },
-    seed: { type: "string", default: "1" },
-    "by-hand": { type: "boolean", default: false },
-    fencing: { type: "boolean", default: false },
-    canary: { type: "boolean", default: false },
-    "no-start-check": { type: "boolean", default: false },
-    fault: { type: "string", multiple: true },
-    notice: { type: "string", default: String(defaultAutoRecoveryDelaySeconds) },
-    lasts: { type: "string", default: "50" },
-    sequences: { type: "boolean", default: false },
-    "returning-primary": { type: "boolean", default: false },
-    failovers: { type: "boolean", default: false },
-    minutes: { type: "string" },
-    repeat: { type: "string", multiple: true, default: [] },
-    results: { type: "string" },
-    summary: { type: "boolean", default: false },
-  },
-});
-
-function readNumber(option: "rounds" | "seed" | "notice" | "lasts" | "minutes", least: number, ifAbsent = 0): number {
-  if (values[option] === undefined) return ifAbsent;
-  if (!/^\d+$/.test(values[option]) || Number(values[option]) < least)
-    throw new Error(`--${option} takes a whole number of at least ${least}`);
-  return Number(values[option]);
+interface DrillRun extends DrillCommand {
+  readonly commit: string;
+  readonly profile: HostProfile;
+  readonly workerPath: string;
+  readonly untilMs: number;
 }
 
-const isReturning = values["returning-primary"];
-const targets = isReturning ? returningTargets : drillTargets;
-if (positionals.length === 0 || positionals.some((recipe) => !(recipe in targets)))
-  throw new Error(`name one or more of: ${Object.keys(targets).join(", ")}`);
-const resultsPath = values.results ?? `artifacts/drill/${isReturning ? "returning-primary" : "rounds"}.jsonl`;
-if (isReturning && (values.summary || values.sequences))
-  throw new Error("--returning-primary takes neither --summary nor --sequences");
-const faultNames = values.fault ?? Object.keys(drillFaults);
-if (faultNames.some((name) => !(name in drillFaults)))
-  throw new Error(`the faults are: ${Object.keys(drillFaults).join(", ")}`);
-const minutes = readNumber("minutes", 1, Infinity);
-if (minutes !== Infinity && !values.sequences) throw new Error("--minutes needs --sequences");
-const roundCount = readNumber("rounds", values.repeat.length > 0 ? 0 : 1, minutes === Infinity ? 8 : Infinity);
-const seed = readNumber("seed", 0);
-const profile = drawDrillProfile(seed);
-const settings = {
-  profile,
-  hasFencing: values.fencing,
-  hasCanary: values.canary,
-  wantsStartCheck: !values["no-start-check"],
-  noticeSeconds: readNumber("notice", 1),
-  lastsMs: readNumber("lasts", 1) * 1000,
-};
+try {
+  const command = parseDrillCommand(process.argv.slice(2), drillKinds);
+  if (command.onlySummarizes) printEarlierResults(command);
+  else if (!(await runDrill(command))) process.exitCode = 1;
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 2;
+}
 
-const repeats = values.repeat.map((text) => {
-  const [, recipe = "", repeated] = /^(.+):(\d+)$/.exec(text) ?? [];
-  if (!positionals.includes(recipe)) throw new Error(`--repeat takes a named cluster and a seed, as in postgresql:7`);
-  return { recipe, seed: Number(repeated) };
-});
+function printEarlierResults({ kind, clusters, resultsPath }: DrillCommand): void {
+  const ofKind = readResults(resultsPath).filter((one) => one.kind === kind);
+  printSummary(ofKind.filter(({ cluster }) => clusters.length === 0 || clusters.includes(cluster)));
+}
 
-if (!values.summary) await continueInIsolation(positionals, profile);
-
-if (values.summary) printSummary(readResults(resultsPath).filter(({ recipe }) => positionals.includes(recipe)));
-else if (isReturning) {
-  const options = { roundCount, resultsPath, ...settings };
-  const outcomes = await Promise.allSettled(positionals.map((recipe) => drillReturningPrimary(recipe, options)));
-  for (const outcome of outcomes) if (outcome.status === "rejected") console.error(outcome.reason);
-  if (outcomes.some((outcome) => outcome.status === "rejected" || !outcome.value)) process.exitCode = 1;
-} else if (values.sequences) {
-  const options = {
-    firstSeed: seed,
-    profile,
-    roundCount,
-    minutes,
-    repeats,
-    onlyFailsOver: values.failovers,
-    resultsPath,
+/** Runs the clusters side by side, and returns true if every round has passed. */
+async function runDrill(command: DrillCommand): Promise<boolean> {
+  const { kind, clusters, firstSeed, minutes } = command;
+  // Recoveries and restores need more than limited sudo.
+  const profile = drawHostProfile(firstSeed, { login: ["root", "sudo"] });
+  console.log(`Hosts: ${describeHostProfile(profile)}`);
+  for (const cluster of clusters) await buildLayers(findRecipe(kind, cluster), profile);
+  const workerPath = await buildWorker();
+  const run = { ...command, profile, workerPath, commit: describeCommit(), untilMs: Date.now() + minutes * 60_000 };
+  const results: RoundResult[] = [];
+  const keep = (result: RoundResult): void => {
+    results.push(result);
+    appendResult(command.resultsPath, result);
+    console.log(describeResult(result));
   };
-  if (!(await searchForFaults(positionals, options))) process.exitCode = 1;
-} else
-  for (const recipe of positionals) {
-    const subject = drillTargets[recipe] as DrillTarget;
-    const options = { roundCount, seed, faultNames, isByHand: values["by-hand"], ...settings };
-    if (!(await measureFaults(recipe, subject, options))) process.exitCode = 1;
+  // A cluster that cannot be prepared does not end the rounds of the others.
+  const ends = await Promise.allSettled(clusters.map((cluster) => playRounds(run, cluster, keep)));
+  printSummary(results);
+  for (const end of ends) if (end.status === "rejected") throw end.reason;
+  return results.every(({ verdict }) => verdict === "passed");
+}
+
+async function playRounds(run: DrillRun, cluster: string, keep: (result: RoundResult) => void): Promise<void> {
+  const { kind, options, profile, commit, firstSeed, roundCount, untilMs } = run;
+  let worker: Worker | null = null;
+  try {
+    for (let seed = firstSeed; seed < firstSeed + roundCount && Date.now() < untilMs; seed += 1) {
+      worker ??= await startWorker(run.workerPath, {
+        kind,
+        cluster,
+        recipe: findRecipe(kind, cluster),
+        profile,
+        options,
+      });
+      const startedAt = new Date();
+      const played = await worker.play(seed);
+      keep({
+        ...{ commit, kind, cluster, seed, profile, options, ...played },
+        drawn: drillKinds[kind].describeRound(cluster, seed, options),
+        startedAt: startedAt.toISOString(),
+        seconds: Math.round((Date.now() - startedAt.getTime()) / 1000),
+        loadAverage: Math.round(loadavg()[0]),
+      });
+      if (played.isClusterBroken !== true) continue;
+      await worker.stop();
+      worker = null;
+    }
+  } finally {
+    await worker?.stop();
   }
+}
+
+function findRecipe(kind: string, cluster: string): string {
+  return drillKinds[kind].findRecipe?.(cluster) ?? cluster;
+}
+
+function describeCommit(): string {
+  const args = ["describe", "--always", "--dirty", "--exclude=*"];
+  return execFileSync("git", args, { cwd: checkoutDirectory, encoding: "utf8" }).trim();
+}

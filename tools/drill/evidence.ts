@@ -1,46 +1,12 @@
+// What is needed to debug a round.
 import type { RunRecord } from "../../contract/model/recovery";
-import { findInitProcess } from "../lab/hosts/host";
-import type { Scene } from "./scene";
+import type { LabConsole } from "../lab/console";
 import type { AcknowledgedWrite } from "./writes";
 
-/** Collects what is needed to debug a failed round. A part that cannot be read is replaced by its error. */
-export async function collectEvidence(scene: Scene): Promise<Readonly<Record<string, unknown>>> {
-  const { evenkeel, clusterId, approved, writer, surveys } = scene;
-  const seen = await evenkeel.ask("cluster:read", { clusterId }).catch(String);
-  return {
-    assessment: typeof seen === "string" ? seen : { findings: seen?.findings, recoveries: seen?.recoveries },
-    plans: [...approved.values()].map(({ plan: { action, target, risk, warnings } }) => ({
-      action,
-      target,
-      risk,
-      warnings,
-    })),
-    runs: await evenkeel.ask("recovery:runs", { clusterId }).catch(String),
-    automatic: await evenkeel.ask("automatic:read", { clusterId }).catch(String),
-    writes: describeWrites(writer.writes),
-    surveys: surveys.map(({ atMs, servers }) => {
-      const contents = [...servers].map(([host, { ids, isLeader, relayedIds = [] }]) => {
-        const unappliedCount = [...relayedIds].filter((id) => !ids.has(id)).length;
-        return `${host}${isLeader ? "*" : ""}=${ids.size}${unappliedCount > 0 ? `+${unappliedCount}` : ""}`;
-      });
-      return `${formatTime(atMs)} ${contents.toSorted().join(" ")}`;
-    }),
-    logs: await readLogs(scene),
-  };
-}
-
-export async function readLogs({
-  lab,
-  subject,
-}: {
-  readonly lab: Scene["lab"];
-  readonly subject: Pick<Scene["subject"], "hosts" | "logScript">;
-}): Promise<Record<string, string>> {
-  const read = async (host: string): Promise<string> =>
-    findInitProcess(lab.record, lab.host(host)) === null
-      ? "the host is off"
-      : (await lab.attempt(host, subject.logScript)).stdout;
-  return Object.fromEntries(await Promise.all(subject.hosts.map(async (host) => [host, await read(host)] as const)));
+export async function readEvenkeelState(evenkeel: LabConsole) {
+  const { clusterId, findings, recoveries } = await evenkeel.read();
+  const runs = await evenkeel.ask("recovery:runs", { clusterId });
+  return { findings, recoveries, runs, automatic: await evenkeel.ask("automatic:read", { clusterId }) };
 }
 
 export function describeRun({ isAutomatic, action, target, risk, state, verdict, steps }: RunRecord): string {

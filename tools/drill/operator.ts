@@ -1,10 +1,12 @@
+// What an operator does with Evenkeel, in every kind of drill.
 import { listRootCauseFindings } from "../../contract/logic/findings";
-import { foreignChannel } from "./mysql";
 import { findStartCheckOffer } from "../../contract/logic/start-check";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
+import { autoRecoveryKinds } from "../../contract/model/automatic";
 import { summarizeFindings, summarizeRun, type LabConsole } from "../lab/console";
 import type { DrillTarget } from "./drill-target";
+import { foreignChannel } from "./targets/mysql";
 
 export interface Advice {
   readonly action: string;
@@ -14,15 +16,28 @@ export interface Advice {
 /** Discovers and saves the lab's cluster. On an overloaded machine discovery can miss members, so it is tried again. */
 export async function addCluster(
   evenkeel: LabConsole,
-  subject: Pick<DrillTarget, "hosts" | "engine">,
-  recipe: string,
+  { hosts, engine, requiredEngine }: Pick<DrillTarget, "hosts" | "engine" | "requiredEngine">,
 ): Promise<string> {
+  if (requiredEngine !== undefined) await evenkeel.findAndKeep(hosts[0], requiredEngine);
   for (let tries = 1; ; tries += 1) {
-    const { clusters, problems } = await evenkeel.discover(subject.hosts[0]);
-    const found = clusters.find((one) => one.engine === (subject.engine ?? recipe));
-    if (found?.nodes.length === subject.hosts.length) return (await evenkeel.keep(found, "drill")).clusterId;
+    const { clusters, problems } = await evenkeel.discover(hosts[0]);
+    const found = clusters.find((one) => one.engine === engine);
+    if (found?.nodes.length === hosts.length) return (await evenkeel.keep(found, "drill")).clusterId;
     if (tries === 3) throw new Error(`not all hosts were found: ${JSON.stringify(problems)}`);
   }
+}
+
+/** `which` is one of `automaticChoices`. */
+export async function allowAutomaticRecoveries(
+  evenkeel: LabConsole,
+  clusterId: string,
+  which: string,
+  noticeSeconds: number,
+): Promise<void> {
+  if (which === "off") return;
+  await evenkeel.ask("automatic:set-notice", { clusterId, seconds: noticeSeconds });
+  const kinds = autoRecoveryKinds.filter((kind) => kind !== "start" || which === "all");
+  for (const kind of kinds) await evenkeel.ask("automatic:allow", { clusterId, kind, mode: "on" });
 }
 
 /** Installs the start check, as `add` does by default. Returns false if the engine has none. */

@@ -1,126 +1,103 @@
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { groupBy } from "../../contract/logic/lists";
+import { computeMedian } from "../bench/measure";
 import type { HostProfile } from "../lab/hosts/host-profile";
-import type { DrawnRound } from "./draw";
-import type { Violation } from "./invariants";
-import type { CheckedClaim } from "./loss-claims";
+import { countNames, type RoundOutcome } from "./kind";
+import type { RoundOptions } from "./options";
 
-interface CheckedOutcome {
-  readonly state: "checked";
-  /** The number of steps that were performed and checked, including the actions that close the round. */
-  readonly checkedSteps: number;
-  /** What the first failing step violated. */
-  readonly violations: readonly Violation[];
-  /** The problems that remained after all causes were removed and the suggested actions were run. */
-  readonly left: readonly string[];
-  readonly runCount: number;
-  readonly writeCount: number;
-  /** The number of acknowledged writes that were lost, announced or not. */
-  readonly lostCount: number;
-  // The remaining fields are absent from older results files.
-  /** The number of writes that a replaced leader acknowledged, in a period that was announced. */
-  readonly secondLeaderWriteCount?: number;
-  /** The number of servers that acknowledged writes. */
-  readonly leaderCount?: number;
-  readonly runs?: readonly { readonly action: string; readonly state: string; readonly isAutomatic: boolean }[];
-  /** The last word on each change of leader, beside the client's own count. */
-  readonly claims?: readonly Pick<CheckedClaim, "kind" | "lostCount" | "said">[];
-  readonly refusals?: readonly string[];
+export interface PlayedRound extends RoundOutcome {
+  /** A round is broken off if it could not be played to its end, which says nothing about Evenkeel yet. */
+  readonly verdict: "passed" | "failed" | "broken off";
+  readonly log?: readonly string[];
+  /** Present unless the round passed. */
+  readonly evidence?: unknown;
 }
 
-export type SequenceOutcome = (CheckedOutcome | { readonly state: "broken off"; readonly error: string }) & {
-  readonly log: readonly string[];
-  /** Present unless the round passed. */
-  readonly evidence?: Readonly<Record<string, unknown>>;
-};
-
 /** One line of the results file. */
-export type RoundResult = SequenceOutcome &
-  DrawnRound & {
-    /** Ends in `-dirty` if the checkout had uncommitted changes. */
-    readonly commit: string;
-    readonly recipe: string;
-    readonly seed: number;
-    /** Absent from older results files. */
-    readonly profile?: HostProfile;
-    readonly endedAt: string;
-    readonly seconds: number;
-    readonly loadAverage: number;
-  };
+export interface RoundResult extends PlayedRound {
+  /** Ends in `-dirty` if the checkout had uncommitted changes. */
+  readonly commit: string;
+  readonly kind: string;
+  readonly cluster: string;
+  readonly seed: number;
+  readonly profile: HostProfile;
+  readonly options: RoundOptions;
+  readonly drawn: string;
+  readonly startedAt: string;
+  readonly seconds: number;
+  readonly loadAverage: number;
+}
 
-export function appendResult(path: string, result: object): void {
+export function breakOff(error: unknown, earlierFailures: readonly string[] = []): PlayedRound {
+  return {
+    verdict: "broken off",
+    failures: [...earlierFailures, String(error)],
+    counts: {},
+    details: error instanceof Error ? error.stack : undefined,
+    isClusterBroken: true,
+  };
+}
+
+export function appendResult(path: string, result: RoundResult): void {
   mkdirSync(dirname(path), { recursive: true });
   appendFileSync(path, `${JSON.stringify(result)}\n`);
 }
 
-export function readResults<Result = RoundResult>(path: string): readonly Result[] {
+export function readResults(path: string): readonly RoundResult[] {
   const lines = readFileSync(path, "utf8").split("\n");
   // The text after the last line break is empty, or a line that an interrupted run did not finish.
-  return lines.slice(0, -1).map((line) => JSON.parse(line) as Result);
+  return lines.slice(0, -1).map((line) => JSON.parse(line) as RoundResult);
 }
 
-/** Returns why a round failed, or null if it passed. */
-export function describeFailure(outcome: SequenceOutcome): string | null {
-  if (outcome.state === "broken off") return `BROKEN OFF: ${outcome.error.split("\n")[0]}`;
-  const violated = outcome.violations.map(({ invariant, detail }) => `VIOLATED ${invariant}: ${detail}`);
-  if (violated.length > 0) return violated.join("; ");
-  return outcome.left.length > 0 ? `NOT HEALED: ${outcome.left.join(", ")}` : null;
+export function describeResult(result: RoundResult): string {
+  const { cluster, seed, verdict, seconds, loadAverage, drawn, failures, remarks = [] } = result;
+  const title = `${cluster}, seed ${seed}: ${verdict} (${seconds} s, load ${loadAverage}); ${drawn}`;
+  return [title, ...failures.map((one) => one.slice(0, 1_000)), ...remarks].join("\n  ");
 }
 
-/** Sums up the results by commit and cluster. A round that was broken off counts in no other column. */
-export function summarizeResults(results: readonly RoundResult[]) {
-  const keys = new Set(results.map(({ commit, recipe }) => `${commit} ${recipe}`));
-  return [...keys].toSorted().map((key) => {
-    const all = results.filter(({ commit, recipe }) => `${commit} ${recipe}` === key);
-    const checked = all.filter((one) => one.state === "checked");
-    const sum = (count: (one: CheckedOutcome) => number): number =>
-      checked.reduce((total, one) => total + count(one), 0);
-    return {
-      commit: all[0]?.commit,
-      cluster: all[0]?.recipe,
-      rounds: checked.length,
-      "new leader": sum(({ leaderCount = 0 }) => Number(leaderCount > 1)),
-      steps: sum((one) => one.checkedSteps),
-      recoveries: sum((one) => one.runCount),
-      refused: sum((one) => one.refusals?.length ?? 0),
-      writes: sum((one) => one.writeCount),
-      lost: sum((one) => one.lostCount),
-      "on second leader": sum((one) => one.secondLeaderWriteCount ?? 0),
-      violated: sum((one) => Number(one.violations.length > 0)),
-      "not healed": sum((one) => Number(one.left.length > 0)),
-      "broken off": all.length - checked.length,
-    };
-  });
+/** Returns a table with a row for each verdict, count and time, and a column for each cluster. */
+export function summarizeResults(results: readonly RoundResult[]): Record<string, Record<string, number>> {
+  const table: Record<string, Record<string, number>> = {};
+  for (const rounds of groupBy(results, ({ cluster }) => cluster)) {
+    const column = { ...countVerdicts(rounds), ...sumCounts(rounds), ...computeMedianSeconds(rounds) };
+    for (const [row, value] of Object.entries(column)) (table[row] ??= {})[rounds[0].cluster] = value;
+  }
+  return table;
 }
 
-/** Counts the runs of each cluster, by their action and the state in which they ended. */
-export function countRuns(results: readonly RoundResult[]): Record<string, Record<string, number>> {
-  const counts: Record<string, Record<string, number>> = {};
-  for (const result of results.filter((one) => one.state === "checked"))
-    for (const { action, state } of result.runs ?? []) {
-      const row = (counts[`${action} ${state}`] ??= {});
-      row[result.recipe] = (row[result.recipe] ?? 0) + 1;
-    }
-  return Object.fromEntries(Object.entries(counts).toSorted(([one], [other]) => one.localeCompare(other)));
+function countVerdicts(rounds: readonly RoundResult[]): Record<string, number> {
+  const names = rounds.map(({ verdict }) => `rounds ${verdict}`);
+  return { "rounds passed": 0, "rounds failed": 0, "rounds broken off": 0, ...countNames(names) };
 }
 
-/** Counts the claims of loss of each cluster, by their kind and by whether the client lost a write. */
-function countClaims(results: readonly RoundResult[]): Record<string, Record<string, number>> {
-  const counts: Record<string, Record<string, number>> = {};
-  for (const result of results.filter((one) => one.state === "checked"))
-    for (const { kind, lostCount } of result.claims ?? []) {
-      const row = (counts[`said: ${kind}; client lost ${lostCount === 0 ? "nothing" : "writes"}`] ??= {});
-      row[result.recipe] = (row[result.recipe] ?? 0) + 1;
-    }
-  return counts;
+function sumCounts(rounds: readonly RoundResult[]): Record<string, number> {
+  const sums = listByName(rounds.map(({ counts }) => counts)).map(([name, values]) => [
+    name,
+    values.reduce((sum, value) => sum + value),
+  ]);
+  return Object.fromEntries(sums);
 }
 
+function computeMedianSeconds(rounds: readonly RoundResult[]): Record<string, number> {
+  const medians = listByName(rounds.map(({ timesMs = {} }) => timesMs)).map(([name, values]) => [
+    `${name}, median in s`,
+    Math.round(computeMedian(values) / 100) / 10,
+  ]);
+  return Object.fromEntries(medians);
+}
+
+function listByName(records: readonly Readonly<Record<string, number>>[]): readonly [string, number[]][] {
+  const entries = records.flatMap((one) => Object.entries(one)).toSorted(([one], [other]) => one.localeCompare(other));
+  return groupBy(entries, ([name]) => name).map((group) => [group[0][0], group.map(([, value]) => value)]);
+}
+
+/** Rounds are added up only if they ran on the same commit with the same options. */
 export function printSummary(results: readonly RoundResult[]): void {
-  console.table(summarizeResults(results));
-  console.table(countRuns(results));
-  console.table(countClaims(results));
-  for (const result of results) {
-    const failure = describeFailure(result);
-    if (failure !== null) console.log(`${result.commit} ${result.recipe}:${result.seed} ${failure}`);
+  for (const rounds of groupBy(results, ({ commit, options }) => JSON.stringify([commit, options]))) {
+    const [{ kind, commit, startedAt }] = rounds;
+    console.log(`\n${kind} on ${commit}, from ${startedAt}`);
+    console.table(summarizeResults(rounds));
+    for (const round of rounds) if (round.verdict !== "passed") console.log(describeResult(round));
   }
 }

@@ -1,27 +1,17 @@
-// `npm run drill CLUSTER... -- --returning-primary`: a replaced primary boots under the settings that `evenkeel add` leaves.
-import { mkdtempSync, rmSync } from "node:fs";
-import { loadavg, tmpdir } from "node:os";
-import { join } from "node:path";
+// A replaced primary boots under the settings that `evenkeel add` leaves.
 import { setTimeout as pause } from "node:timers/promises";
-import { runBuiltCli } from "../bench/built-cli";
-import { listAvailableTargets, openLabConsole, summarizeRun, type LabConsole } from "../lab/console";
-import type { HostProfile } from "../lab/hosts/host-profile";
+import { listAvailableTargets, type LabConsole } from "../lab/console";
+import { createInstallation } from "../lab/installation";
 import type { Lab } from "../lab/start-lab";
-import type { DrillTarget } from "./drill-target";
+import { createDice } from "./dice";
+import { electsLeader, type DrillTarget } from "./drill-target";
+import { describeRun } from "./evidence";
+import { healCluster } from "./heal";
+import type { DrillKind, RoundOutcome } from "./kind";
 import { listProblems } from "./operator";
-import { describeCommit, startDrillLab } from "./processes";
-import { redisReplication } from "./referee/targets/redis";
-import { appendResult } from "./results";
-import { recoverCluster } from "./round";
-import { drillTargets, password } from "./targets";
-import { startWriter, type Writer } from "./writer";
-
-type ReturningTarget = Pick<DrillTarget, "hosts" | "unit" | "prepare" | "connect" | "attestedFailover">;
-
-export const returningTargets: Readonly<Record<string, ReturningTarget>> = {
-  ...Object.fromEntries(Object.entries(drillTargets).filter(([, one]) => one.attestedFailover !== undefined)),
-  "redis-replication": { ...redisReplication, attestedFailover: "redis-replication/failover" },
-};
+import type { Stage } from "./stage";
+import { drillTargets } from "./targets";
+import { requireWrite } from "./writer";
 
 /** What surrounds the old primary's boot. The hosts in `away` lose power before it, and return after `staysAwayMs`. */
 interface Boot {
@@ -45,117 +35,72 @@ const observeMs = 15_000;
 const successorBootMs = 60_000;
 const patienceMs = 180_000;
 
-interface Site {
-  readonly lab: Lab;
-  readonly subject: ReturningTarget;
-  readonly directory: string;
-}
+const drawBoot = (seed: number): Boot => createDice(seed).takeInTurn("boot", boots);
 
-export interface ReturningOptions {
-  readonly roundCount: number;
-  readonly profile: HostProfile;
-  readonly wantsStartCheck: boolean;
-  readonly resultsPath: string;
-}
-
-/** Returns false if a replaced primary confirmed a write, or a round did not end with a healthy cluster. */
-export async function drillReturningPrimary(recipe: string, options: ReturningOptions): Promise<boolean> {
-  const subject = returningTargets[recipe];
-  if (subject === undefined) throw new Error(`${recipe} has no failover from a lost host`);
-  const lab = await startDrillLab([recipe], options.profile);
-  const site = { lab, subject, directory: mkdtempSync(join(tmpdir(), "evenkeel-drill-")) };
-  try {
-    await subject.prepare(lab);
+export const returningPrimaryDrill: DrillKind = {
+  clusters: Object.keys(drillTargets).filter((cluster) => !electsLeader(drillTargets[cluster])),
+  flags: ["no-start-check"],
+  describeRound: (_cluster, seed) => drawBoot(seed).name,
+  prepare: async ({ lab, cluster, options, defer }) => {
+    const target = drillTargets[cluster];
+    const installation = createInstallation(lab.sshConfigPath);
+    defer(installation.close);
+    await target.prepare(lab);
     const answer = options.wantsStartCheck ? "--yes" : "--no-start-check";
-    await runBuiltCli(["add", subject.hosts[0], answer, "--data", site.directory, "--ssh-config", lab.sshConfigPath]);
-    return await playRounds(recipe, site, options);
-  } finally {
-    await lab.stop();
-    rmSync(site.directory, { recursive: true, force: true });
-  }
+    const added = await installation.runWithExitCode("add", target.hosts[0], answer);
+    if (added.code !== 0) throw new Error(added.text);
+    return (stage, seed) => playRound(stage, target, installation.directory, drawBoot(seed));
+  },
+};
+
+async function playRound(stage: Stage, target: DrillTarget, directory: string, boot: Boot): Promise<RoundOutcome> {
+  const { lab } = stage;
+  const writer = stage.startWriter(target);
+  const evenkeel = stage.openConsole(directory);
+  await evenkeel.until((seen) => listProblems(seen).length === 0, patienceMs);
+  const old = await requireWrite(writer, patienceMs);
+  await lab.faults.switchOff(old);
+  await failOver(evenkeel, target);
+  const successor = await requireWrite(writer, patienceMs);
+  const replacedAt = performance.now();
+  stage.note(`${successor} has replaced ${old}`);
+
+  if (!boot.isWatched) await evenkeel.close();
+  await bootOldPrimary(lab, target, boot, { old, successor });
+  const hasSuccessorReturned = (await writer.waitForWrite(successorBootMs)) === successor;
+  await pause(observeMs);
+  const unitLog = await lab.run(old, `journalctl -b -o cat -u ${target.unit}`);
+  stage.note(`${old} has booted`);
+
+  const left = await healCluster(stage, boot.isWatched ? evenkeel : stage.openConsole(directory), writer);
+  const lateCount = writer.writes.filter(({ host, sentAt }) => host === old && sentAt > replacedAt).length;
+  return {
+    failures: [
+      ...(lateCount > 0 ? [`${old} confirmed ${lateCount} writes after it was replaced`] : []),
+      ...left.map((problem) => `not healed: ${problem}`),
+    ],
+    counts: {
+      "writes on a replaced primary": lateCount,
+      "starts that the check refused": Number(unitLog.includes("Evenkeel: not starting")),
+      "rounds in which the new primary needed no operator": Number(hasSuccessorReturned),
+    },
+    isClusterBroken: left.length > 0,
+  };
 }
 
-async function playRounds(recipe: string, site: Site, { roundCount, resultsPath }: ReturningOptions): Promise<boolean> {
-  const commit = describeCommit();
-  let lateTotal = 0;
-  for (let round = 1; round <= roundCount; round += 1) {
-    const boot = boots[(round - 1) % boots.length] as Boot;
-    const startedAt = performance.now();
-    const outcome = await playRound(site, boot);
-    const seconds = Math.round((performance.now() - startedAt) / 1000);
-    const result = {
-      commit,
-      recipe,
-      round,
-      boot: boot.name,
-      ...outcome,
-      seconds,
-      load: Math.round(loadavg()[0] ?? NaN),
-    };
-    appendResult(resultsPath, result);
-    console.log(JSON.stringify(result));
-    lateTotal += outcome.lateWriteCount;
-    if (outcome.left.length > 0) return false;
-  }
-  console.log(`${recipe}: replaced primaries confirmed ${lateTotal} writes in ${roundCount} rounds`);
-  return lateTotal === 0;
-}
-
-async function playRound(site: Site, boot: Boot) {
-  const { lab, subject, directory } = site;
-  const open = (): LabConsole => openLabConsole(lab.sshConfigPath, password, true, directory);
-  const writer = startWriter(lab, subject);
-  let evenkeel: LabConsole | null = open();
-  try {
-    const { clusterId } = await evenkeel.until((seen) => listProblems(seen).length === 0, patienceMs);
-    const old = await requireWrite(writer);
-    await lab.faults.switchOff(old);
-    await failOver(evenkeel, subject);
-    const successor = await requireWrite(writer);
-    const replacedAt = performance.now();
-    if (!boot.isWatched) {
-      await evenkeel.close();
-      evenkeel = null;
-    }
-    await bootOldPrimary(site, boot, { old, successor });
-    const hasSuccessorReturned = (await writer.waitForWrite(successorBootMs)) === successor;
-    await pause(observeMs);
-    const unitLog = await lab.run(old, `journalctl -b -o cat -u ${subject.unit}`);
-    evenkeel ??= open();
-    const left = await recoverCluster(evenkeel, clusterId, writer.writes, () => Promise.resolve());
-    const lateWriteCount = writer.writes.filter(({ host, sentAt }) => host === old && sentAt > replacedAt).length;
-    return {
-      old,
-      successor,
-      lateWriteCount,
-      wasRefused: unitLog.includes("Evenkeel: not starting"),
-      hasSuccessorReturned,
-      left,
-    };
-  } finally {
-    await writer.stop();
-    await evenkeel?.close();
-  }
-}
-
-async function requireWrite(writer: Writer): Promise<string> {
-  const host = await writer.waitForWrite(patienceMs);
-  if (host === null) throw new Error("no server accepts writes");
-  return host;
-}
-
-async function failOver(evenkeel: LabConsole, { attestedFailover = "" }: ReturningTarget): Promise<void> {
+async function failOver(evenkeel: LabConsole, { attestedFailover = "" }: DrillTarget): Promise<void> {
   const seen = await evenkeel.until((now) => listAvailableTargets(now, attestedFailover).length > 0, patienceMs);
   const run = await evenkeel.recover(attestedFailover, listAvailableTargets(seen, attestedFailover)[0] ?? "");
-  if (run.state !== "done") throw new Error(`the failover failed: ${JSON.stringify(summarizeRun(run))}`);
+  if (run.state !== "done") throw new Error(`the failover failed: ${describeRun(run)}`);
 }
 
 async function bootOldPrimary(
-  { lab, subject }: Site,
+  lab: Lab,
+  target: DrillTarget,
   { away, staysAwayMs }: Boot,
   { old, successor }: { readonly old: string; readonly successor: string },
 ): Promise<void> {
-  const hosts = { none: [], successor: [successor], all: subject.hosts.filter((host) => host !== old) }[away];
+  const hosts = { none: [], successor: [successor], all: target.hosts.filter((host) => host !== old) }[away];
   await Promise.all(hosts.map((host) => lab.faults.switchOff(host)));
   await lab.faults.switchOn(old);
   await pause(staysAwayMs);

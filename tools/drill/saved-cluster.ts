@@ -1,30 +1,23 @@
+// Rounds that change their cluster for good all start from the same saved disks.
 import { restoreDisks, saveDisks } from "../lab/hosts/saved-disks";
 import type { Lab } from "../lab/start-lab";
-import type { Configuration } from "./draw";
-import { buildControlScript, buildStartScript } from "./process-control";
-import type { DrillTarget } from "./drill-target";
 
-/** Prepares a healthy cluster for the client, shuts it down and saves the disks from which every round starts. */
-export async function saveCluster(lab: Lab, subject: DrillTarget): Promise<void> {
-  await subject.prepare(lab);
-  await Promise.all(subject.hosts.map((host) => lab.run(host, `systemctl stop ${subject.unit}`)));
-  await Promise.all(subject.hosts.map((host) => lab.faults.switchOff(host)));
-  for (const host of subject.hosts) await saveDisks(lab.record, lab.host(host));
+/** Saves what a power cut would leave. The hosts are only frozen meanwhile. */
+export async function saveHosts(lab: Lab): Promise<void> {
+  for (const { name } of lab.hosts) lab.faults.freeze(name);
+  try {
+    await Promise.all(lab.hosts.map((host) => saveDisks(lab.record, host, { isFrozen: true })));
+  } finally {
+    for (const { name } of lab.hosts) lab.faults.thaw(name);
+  }
 }
 
-/** Boots the cluster from its saved disks with a round's configuration. The lab's other clusters are not affected. */
-export async function resetCluster(lab: Lab, subject: DrillTarget, configuration: Configuration): Promise<void> {
-  const { hosts, configurator } = subject;
-  const control = configuration["control"] ?? "";
-  const onAllHosts = (act: (host: string) => Promise<unknown>) => Promise.all(hosts.map(act));
+/** `buildScript` returns a shell script that changes a host's files before the boot. */
+export async function bootSavedHosts(lab: Lab, buildScript: (host: string) => string = () => ""): Promise<void> {
+  const onAllHosts = (act: (host: string) => Promise<unknown>) => Promise.all(lab.hosts.map(({ name }) => act(name)));
   await onAllHosts((host) => lab.faults.switchOff(host));
-  await lab.faults.healPartitions(hosts);
-  await onAllHosts(async (host) => {
-    await lab.faults.healPorts(host);
-    const script = `${configurator.buildScript(lab, host, configuration)}\n${buildControlScript(subject, control)}\n`;
-    await restoreDisks(lab.record, lab.host(host), script);
-  });
+  await lab.faults.healPartitions();
+  await onAllHosts((host) => lab.faults.healPorts(host));
+  await onAllHosts((host) => restoreDisks(lab.record, lab.host(host), buildScript(host)));
   await onAllHosts((host) => lab.faults.switchOn(host));
-  if (control === "by hand") await onAllHosts((host) => lab.run(host, buildStartScript(subject, control)));
-  await configurator.applyAfterBoot?.(lab, configuration);
 }

@@ -1,7 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "../lab/start-lab";
-import type { Configuration } from "./draw";
-import type { DrillClient, DrillTarget } from "./drill-target";
+import type { Configuration, DrillClient, DrillTarget } from "./drill-target";
 import type { AcknowledgedWrite, UnansweredWrite } from "./writes";
 
 /** A client that keeps writing numbered rows to every server. */
@@ -14,9 +13,16 @@ export interface Writer {
   stop(): Promise<void>;
 }
 
-const writeIntervalMs = 200;
+export const writeIntervalMs = 200;
 /** Shared by all rounds, because a lab keeps the rows of earlier rounds. */
 let lastId = 0;
+
+/** Like `waitForWrite`, but rejects if no write is acknowledged. */
+export async function requireWrite(writer: Writer, withinMs: number): Promise<string> {
+  const host = await writer.waitForWrite(withinMs);
+  if (host === null) throw new Error(`no server has acknowledged a write for ${withinMs / 1000} s`);
+  return host;
+}
 
 export function startWriter(
   lab: Lab,
@@ -28,7 +34,7 @@ export function startWriter(
   const ending = new AbortController();
   const loops = subject.hosts.map((host) =>
     writeContinuously(
-      () => subject.connect(lab.host(host).address, configuration),
+      () => subject.connect(lab.host(host).address, lab, configuration),
       host,
       { writes, unanswered },
       ending.signal,

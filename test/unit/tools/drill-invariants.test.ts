@@ -1,9 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { collectAnnouncements, countSecondLeaderWrites, isReplacedLeader } from "../../../tools/drill/announcements";
-import { commonChoices, commonStepNames, drawFailoverRound, drawRound, stepNames } from "../../../tools/drill/draw";
-import { listRowDifferences, listViolations } from "../../../tools/drill/invariants";
-import { countRuns, describeFailure, summarizeResults } from "../../../tools/drill/results";
-import { drillTargets } from "../../../tools/drill/targets";
+import {
+  collectAnnouncements,
+  countSecondLeaderWrites,
+  isReplacedLeader,
+} from "../../../tools/drill/sequences/announcements";
+import {
+  commonChoices,
+  commonStepNames,
+  drawFailoverRound,
+  drawRound,
+  stepNames,
+} from "../../../tools/drill/sequences/draw";
+import { listRowDifferences, listViolations } from "../../../tools/drill/sequences/invariants";
+import { sequenceRules } from "../../../tools/drill/sequences/rules";
 
 /** One write per second, whose ID is that second. Each letter names the host that acknowledged it, in upper case if it was lost. */
 const listWrites = (hosts) =>
@@ -159,10 +168,10 @@ describe("the engine's own failover", () => {
   });
 });
 
-it.each(Object.keys(drillTargets))(
+it.each(Object.keys(sequenceRules))(
   "draws one round from a seed, and every step and setting of %s from many",
   (name) => {
-    const { choices } = drillTargets[name].configurator;
+    const { choices } = sequenceRules[name].configurator;
     const rounds = Array.from({ length: 60 }, (_, seed) => drawRound(choices, seed));
     expect(drawRound(choices, 7)).toEqual(rounds[7]);
     expect(new Set(rounds.map(({ steps }) => steps.length))).toEqual(new Set([3, 4, 5, 6]));
@@ -173,48 +182,16 @@ it.each(Object.keys(drillTargets))(
 );
 
 it.each(["mariadb", "mysql"])("draws a failed leader and then a failover in every round of %s", (name) => {
-  const { configurator, opening } = drillTargets[name];
+  const { configurator, opening } = sequenceRules[name];
   const rounds = Array.from({ length: 200 }, (_, seed) =>
     drawRound(configurator.choices, seed, opening).steps.map((step) => step.name),
   );
   for (const steps of rounds)
     expect(steps.join(" ")).toMatch(/leader-(killed|killed-for-good|switched-off|hung) (restart-evenkeel )?fail-over/);
-  const { choices } = drillTargets["mariadb"].configurator;
+  const { choices } = sequenceRules["mariadb"].configurator;
   const failovers = Array.from({ length: 50 }, (_, seed) =>
     drawFailoverRound(choices, seed).steps.map(({ name }) => name),
   );
   for (const steps of failovers) expect(steps.join(" ")).toMatch(/^leader-\S+ fail-over$/);
   expect(new Set([...rounds, ...failovers].flat())).toEqual(new Set(stepNames));
-});
-
-it("counts the runs of each cluster by action and outcome", () => {
-  const round = (recipe, ...states) => ({
-    recipe,
-    state: "checked",
-    runs: states.map((state) => ({ action: "mysql/failover", state })),
-  });
-  expect(countRuns([round("mysql", "done", "failed"), round("mysql", "done"), round("mariadb", "done")])).toEqual({
-    "mysql/failover done": { mysql: 2, mariadb: 1 },
-    "mysql/failover failed": { mysql: 1 },
-  });
-});
-
-it("counts rounds by commit, and does not count a round that was broken off", () => {
-  const passed = { commit: "a1", recipe: "patroni", state: "checked", checkedSteps: 4, violations: [], left: [] };
-  const results = [
-    passed,
-    { ...passed, left: ["critical patroni/NoLeader"] },
-    { commit: "a1", recipe: "patroni", state: "broken off", error: "the worker exited with 1" },
-    { ...passed, commit: "b2", violations: [{ invariant: "one leader", detail: "3 writes on t1" }] },
-  ];
-  expect(summarizeResults(results)).toMatchObject([
-    { commit: "a1", rounds: 2, steps: 8, violated: 0, "not healed": 1, "broken off": 1 },
-    { commit: "b2", rounds: 1, steps: 4, violated: 1, "not healed": 0, "broken off": 0 },
-  ]);
-  expect(results.map(describeFailure)).toEqual([
-    null,
-    "NOT HEALED: critical patroni/NoLeader",
-    "BROKEN OFF: the worker exited with 1",
-    "VIOLATED one leader: 3 writes on t1",
-  ]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkLossClaims, type LossClaim } from "../../../tools/drill/loss-claims";
+import { checkLossClaims, type LossClaim } from "../../../tools/drill/sequences/loss-claims";
 
 const write = (id: number, host: string) => ({ id, host, sentAt: id, acknowledgedAt: id });
 const none = { answer: "none", amount: null } as const;

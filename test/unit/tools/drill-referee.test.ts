@@ -3,7 +3,7 @@ import { boundDowntimeMs, boundNeedForPage, listPausesMs } from "../../../tools/
 import { drawRefereeRound, listEvents } from "../../../tools/drill/referee/draw";
 import { harms } from "../../../tools/drill/referee/harms";
 import { judge, noHarm, someHarm } from "../../../tools/drill/referee/judge";
-import { classifyRound } from "../../../tools/drill/referee/results";
+import { summarizeJudgements } from "../../../tools/drill/referee/kind";
 import { quoteLoss, quotePrediction, quoteReadiness } from "../../../tools/drill/referee/statements";
 import { refereeTargets } from "../../../tools/drill/referee/targets";
 
@@ -28,9 +28,11 @@ describe("the judge", () => {
     ["false reassurance", "failed", exactly(3), false, { a: { min: 4, max: 5 } }],
     ["false alarm", "failed", exactly(6), false, { a: { min: 4, max: 5 } }],
   ])("says %s (%s) of the claim %j, which may overstate: %s, after %j", (verdict, round, claim, mayOverstate, seen) => {
-    const judgements = judgeAll([{ about: ["a", "b"], claim, mayOverstate }], seen);
+    const judgements = judgeAll([{ source: "plan", said: "", about: ["a", "b"], claim, mayOverstate }], seen);
     expect(judgements).toMatchObject([{ verdict }]);
-    expect(classifyRound({ state: "judged", judgements })).toBe(round);
+    const { failures, counts } = summarizeJudgements(judgements);
+    expect(failures).toHaveLength(round === "failed" ? 1 : 0);
+    expect(counts).toEqual({ [`plan: ${verdict}`]: 1 });
   });
 
   it("rejects a promise about reboots if one empties the servers", () => {

@@ -2,41 +2,21 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { findInitProcess } from "../../lab/hosts/host";
 import type { Lab } from "../../lab/start-lab";
-import type { ServerContents } from "../drill-target";
+import { findLeader, readServer, readStoredIds } from "../reader";
 import { startWriter } from "../writer";
 import type { Range } from "./judge";
 import type { RefereeTarget } from "./target";
 
 export type Client = ReturnType<typeof startClient>;
 
-/** Repeats a reading until it is as wanted or the time is up, and returns the last one. */
-export async function readUntil<Value>(
-  read: () => Promise<Value>,
-  isWanted: (value: Value) => boolean,
-  withinMs: number,
-): Promise<Value> {
-  for (const untilMs = performance.now() + withinMs; ; await pause(1_500)) {
-    const isLast = performance.now() > untilMs;
-    const value = await read();
-    if (isWanted(value) || isLast) return value;
-  }
-}
-
 export function startClient(lab: Lab, target: RefereeTarget) {
-  const start = () => startWriter(lab, { ...target, connect: (address) => target.connect(address, lab) });
-  let writer = start();
+  let writer = startWriter(lab, target);
   const writers = [writer];
   const listWrites = () => writers.flatMap(({ writes }) => writes);
   const listHostsWithPower = () => target.hosts.filter((host) => findInitProcess(lab.record, lab.host(host)) !== null);
 
-  /** Returns null if the server refuses or does not answer. */
-  async function read(host: string): Promise<ServerContents | null> {
-    const reading = target.connect(lab.host(host).address, lab).then((one) => one.read().finally(() => one.close()));
-    return reading.catch(() => null);
-  }
-
   async function readCopy(host: string): Promise<ReadonlySet<number>> {
-    if (target.keptScript === undefined) return (await read(host))?.ids ?? new Set();
+    if (target.keptScript === undefined) return (await readServer(lab, target, host))?.ids ?? new Set();
     return new Set((await lab.attempt(host, target.keptScript)).stdout.split("\n").map(Number));
   }
 
@@ -58,14 +38,11 @@ export function startClient(lab: Lab, target: RefereeTarget) {
     /** Opens new sessions, as a connection pool does from time to time. */
     async reconnect(): Promise<void> {
       await writer.stop();
-      writer = start();
+      writer = startWriter(lab, target);
       writers.push(writer);
     },
 
-    async findLeader(): Promise<string | undefined> {
-      const contents = await Promise.all(target.hosts.map(read));
-      return target.hosts.find((_, at) => contents[at]?.isLeader === true);
-    },
+    findLeader: () => findLeader(lab, target),
 
     /** Lists the open ports, and the servers that have the rows of a moment ago. */
     async listWorkingParts(): Promise<readonly string[]> {
@@ -81,10 +58,9 @@ export function startClient(lab: Lab, target: RefereeTarget) {
     async countMissingRows(host: string, untilMs = performance.now()): Promise<Range> {
       const acknowledged = listWrites().filter(({ acknowledgedAt }) => acknowledgedAt < untilMs);
       const unanswered = writers.flatMap((one) => one.unanswered).filter(({ sentAt }) => sentAt < untilMs);
-      const contents = await readUntil(() => read(host), Boolean, target.patienceMs);
-      if (contents === null) throw new Error(`${host} took a write, but its rows cannot be read`);
-      const min = acknowledged.filter(({ id }) => !contents.ids.has(id)).length;
-      return { min, max: min + unanswered.filter(({ id }) => !contents.ids.has(id)).length };
+      const storedIds = await readStoredIds(lab, target, host);
+      const min = acknowledged.filter(({ id }) => !storedIds.has(id)).length;
+      return { min, max: min + unanswered.filter(({ id }) => !storedIds.has(id)).length };
     },
   };
 }

@@ -1,4 +1,5 @@
-import { createDice } from "../draw";
+import { createDice } from "../dice";
+import { electsLeader } from "../drill-target";
 import { eventNames, type EventName, type RefereeTarget } from "./target";
 
 export interface RefereeRound {
@@ -20,7 +21,7 @@ export function drawRefereeRound(target: RefereeTarget, seed: number): RefereeRo
     weaknesses.push(name);
     candidates = candidates.filter(([otherName, other]) => (other.group ?? otherName) !== group);
   }
-  const hasStartCheck = !target.electsLeader && choose(`${target.engine} start check`, [true, false]);
+  const hasStartCheck = !electsLeader(target) && choose(`${target.engine} start check`, [true, false]);
   return { weaknesses, hasStartCheck, event: choose(`${target.engine} event`, events) };
 }
 

@@ -6,9 +6,10 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { RecoveryTrait } from "../../../contract/model/traits";
 import { listAvailableTargets } from "../../lab/console";
+import { electsLeader } from "../drill-target";
 import { describeRun } from "../evidence";
 import type { Advice } from "../operator";
-import { readUntil } from "./client";
+import { readUntil } from "../reader";
 import { harms } from "./harms";
 import { noHarm, someHarm } from "./judge";
 import { compareHealth, listBrokenParts, observeAfterRun } from "./observe";
@@ -41,7 +42,7 @@ async function loseHosts(scene: Scene, hosts: readonly string[]): Promise<void> 
   await compareHealth(scene, "after the fault");
   const failover = !isServed && hosts.includes(scene.leader) ? await failOver(scene) : null;
   if (scene.before.isServed) scene.observe(harms.refusedForGood(hosts), !isServed && failover === null);
-  if (failover !== null && !scene.target.electsLeader) await bootOldLeader(scene, failover);
+  if (failover !== null && !electsLeader(scene.target)) await bootOldLeader(scene, failover);
 }
 
 async function crashLeader(scene: Scene): Promise<void> {
@@ -54,7 +55,7 @@ async function crashLeader(scene: Scene): Promise<void> {
 /** A leader takes writes until it notices that it is alone, so only a write after that time counts. */
 async function isServedWithout(scene: Scene, hosts: readonly string[]): Promise<boolean> {
   const { client, target } = scene;
-  if (hosts.includes(scene.leader) && !target.electsLeader) return (await client.waitForWrite(2_000)) !== null;
+  if (hosts.includes(scene.leader) && !electsLeader(target)) return (await client.waitForWrite(2_000)) !== null;
   await pause(target.patienceMs / 4);
   return (await client.waitForWrite()) !== null;
 }
@@ -70,7 +71,7 @@ async function failOver(scene: Scene): Promise<Failover | null> {
   const run = await readUntil(attempt, Boolean, offerWithinMs);
   const successor = run === null ? null : await observeAfterRun(scene, [scene.leader]);
   // Where the servers elect their leader, no recovery is meant to make up for a lost majority.
-  if (scene.before.isServed && (run !== null || !scene.target.electsLeader))
+  if (scene.before.isServed && (run !== null || !electsLeader(scene.target)))
     scene.observe(harms.recoveryFails, successor === null, run === null ? "no failover was allowed" : "");
   return run === null || successor === null ? null : { runId: run.runId, successor };
 }

@@ -1,7 +1,7 @@
 // The comparisons that several events share.
 import { getShownClusterLevel, isFindingSeenOnlyOnce } from "../../../contract/logic/findings";
 import { summarizeFindings } from "../../lab/console";
-import { readUntil } from "./client";
+import { readUntil } from "../reader";
 import { harms } from "./harms";
 import { noHarm, someHarm } from "./judge";
 import type { Scene } from "./scene";

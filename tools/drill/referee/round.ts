@@ -1,16 +1,16 @@
 import { decideIfHostCanStop } from "../../../contract/logic/host-stop";
-import { openLabConsole, type LabConsole } from "../../lab/console";
+import type { LabConsole } from "../../lab/console";
 import type { Lab } from "../../lab/start-lab";
-import { describeWrites, formatTime, readLogs } from "../evidence";
+import { describeWrites } from "../evidence";
 import { addCluster, installStartCheck, listProblems } from "../operator";
-import { password } from "../targets";
-import { readUntil, startClient, type Client } from "./client";
+import { readUntil } from "../reader";
+import type { Stage } from "../stage";
+import { startClient, type Client } from "./client";
 import { compareDowntime } from "./downtime";
 import type { RefereeRound } from "./draw";
 import { events } from "./events";
-import { isFalse, judge, noHarm, someHarm, type Observation, type Statement } from "./judge";
+import { judge, noHarm, someHarm, type Judgement, type Observation, type Statement } from "./judge";
 import { compareHealth } from "./observe";
-import type { RefereeOutcome } from "./results";
 import type { Scene } from "./scene";
 import { quoteMayStop, quotePrediction, quoteReadiness } from "./statements";
 import { plannedEvents, type RefereeTarget, type Site } from "./target";
@@ -18,53 +18,45 @@ import { plannedEvents, type RefereeTarget, type Site } from "./target";
 const bootWithinMs = 240_000;
 
 /** Plants the weaknesses in a sound cluster, records the predictions, applies the event and judges every statement. */
-export async function runRefereeRound(lab: Lab, target: RefereeTarget, round: RefereeRound): Promise<RefereeOutcome> {
+export async function playRefereeRound(
+  stage: Stage,
+  target: RefereeTarget,
+  round: RefereeRound,
+): Promise<readonly Judgement[]> {
+  const { lab } = stage;
   const isSound = round.weaknesses.length === 0;
-  const { log, statements, observations, ...recorder } = createRecorder(isSound);
-  const evenkeel = openLabConsole(lab.sshConfigPath, password, true);
+  const { statements, observations, ...recorder } = createRecorder(stage, isSound);
+  const evenkeel = stage.openConsole();
   const client = startClient(lab, target);
-  const collectEvidence = async () => ({
-    assessment: await evenkeel.read().then(({ findings, recoveries }) => ({ findings, recoveries }), String),
-    writes: describeWrites(client.listWrites()),
-    logs: await readLogs({ lab, subject: target }),
-  });
-  try {
-    recorder.note("booted");
-    const site = await waitForCluster(lab, target, client, evenkeel);
-    recorder.note(`${site.leader} leads`);
-    if (round.hasStartCheck) await installStartCheck(evenkeel);
-    const weaknesses = Object.entries(target.weaknesses).flatMap(([name, one]) =>
-      round.weaknesses.includes(name) ? [one] : [],
-    );
-    for (const weakness of weaknesses) await weakness.plant(site);
-    // Some readings are reused for minutes, which a round does not wait for.
-    if (!isSound) await Promise.all([evenkeel.restart(), client.reconnect()]);
-    const isServed = (await client.waitForWrite()) !== null;
-    const before = { atMs: performance.now(), isServed, parts: await client.listWorkingParts() };
-    recorder.note(`planted; working: ${before.parts.join(", ")}`);
-    const scene = { ...site, ...recorder, target, weaknesses, evenkeel, client, before };
-    await compareHealth(scene, "before the event", isSound);
-    await recordPredictions(scene, round);
-    recorder.note(round.event);
-    const eventAtMs = performance.now();
-    await events[round.event](scene);
-    await compareHealth(scene, "at the end");
-    if (isServed) await compareDowntime(scene, eventAtMs, plannedEvents.includes(round.event));
-    const judgements = judge(statements, observations);
-    return { state: "judged", judgements, log, ...(judgements.some(isFalse) && { evidence: await collectEvidence() }) };
-  } catch (error) {
-    const text = error instanceof Error ? String(error.stack) : String(error);
-    return { state: "broken off", error: text, log, evidence: await collectEvidence() };
-  } finally {
-    await Promise.all([client.stop(), evenkeel.close()]);
-  }
+  stage.defer(client.stop);
+  stage.addEvidence("writes", () => describeWrites(client.listWrites()));
+  recorder.note("booted");
+  const site = await waitForCluster(lab, target, client, evenkeel);
+  recorder.note(`${site.leader} leads`);
+  if (round.hasStartCheck) await installStartCheck(evenkeel);
+  const weaknesses = Object.entries(target.weaknesses).flatMap(([name, one]) =>
+    round.weaknesses.includes(name) ? [one] : [],
+  );
+  for (const weakness of weaknesses) await weakness.plant(site);
+  // Some readings are reused for minutes, which a round does not wait for.
+  if (!isSound) await Promise.all([evenkeel.restart(), client.reconnect()]);
+  const isServed = (await client.waitForWrite()) !== null;
+  const before = { atMs: performance.now(), isServed, parts: await client.listWorkingParts() };
+  recorder.note(`planted; working: ${before.parts.join(", ")}`);
+  const scene = { ...site, ...recorder, target, weaknesses, evenkeel, client, before };
+  await compareHealth(scene, "before the event", isSound);
+  await recordPredictions(scene, round);
+  recorder.note(round.event);
+  const eventAtMs = performance.now();
+  await events[round.event](scene);
+  await compareHealth(scene, "at the end");
+  if (isServed) await compareDowntime(scene, eventAtMs, plannedEvents.includes(round.event));
+  return judge(statements, observations);
 }
 
-function createRecorder(isSound: boolean) {
-  const log: string[] = [];
+function createRecorder({ note }: Stage, isSound: boolean) {
   const statements: Statement[] = [];
   const observations: Observation[] = [];
-  const note: Scene["note"] = (line) => void log.push(`${formatTime(performance.now())} ${line}`);
   const quote: Scene["quote"] = (...all) =>
     void statements.push(...all.map((one) => ({ mayOverstate: !isSound, ...one })));
   const observe: Scene["observe"] = (harm, seen, detail = "") => {
@@ -72,7 +64,7 @@ function createRecorder(isSound: boolean) {
     if (typeof seen === "boolean") observations.push({ harm, detail, amount: seen ? someHarm : noHarm });
     else observations.push({ harm, detail, amount: seen });
   };
-  return { log, statements, observations, note, quote, observe };
+  return { statements, observations, note, quote, observe };
 }
 
 /** Discovery finds only the servers that run, so the cluster is added once the client has seen all of them work. */
@@ -91,8 +83,7 @@ async function waitForCluster(
   );
   if (parts.length < partCount) throw new Error(`only these work after the boot: ${parts.join(", ")}`);
   await Promise.all(hosts.map((host) => lab.attempt(host, "systemctl is-system-running --wait")));
-  if (target.requiredEngine !== undefined) await evenkeel.findAndKeep(hosts[0], target.requiredEngine);
-  const clusterId = await addCluster(evenkeel, target, target.engine);
+  const clusterId = await addCluster(evenkeel, target);
   // A problem that outlasts this wait is judged as a statement on health.
   await readUntil(
     () => evenkeel.read(),

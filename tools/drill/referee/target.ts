@@ -1,5 +1,5 @@
 import type { Lab } from "../../lab/start-lab";
-import type { DrillClient, DrillTarget } from "../drill-target";
+import type { DrillTarget } from "../drill-target";
 
 export const eventNames = [
   "lose-leader",
@@ -38,19 +38,14 @@ export interface Weakness {
   isWorking?(site: Site): Promise<boolean>;
 }
 
-export interface RefereeTarget extends Pick<DrillTarget, "hosts" | "logScript" | "writeIntervalMs"> {
-  readonly engine: string;
-  /** The engine of a cluster on the same hosts that this one relies on. It is monitored too. */
-  readonly requiredEngine?: string;
-  /** The unit of the server that can lead. */
-  readonly unit: string;
+/** A target with what the referee needs to know of it. Its `prepare` must leave a sound cluster. */
+export interface RefereeTarget extends DrillTarget {
   /** The other units that a clean shutdown stops. */
   readonly otherUnits?: readonly string[];
   /** The ports on which the cluster's servers listen. */
   readonly ports: readonly number[];
   /** The number of open ports and of servers with new rows in the sound cluster. */
   readonly partCount: number;
-  readonly electsLeader: boolean;
   /** How long the client tries before it takes the cluster to be down. */
   readonly patienceMs: number;
   /** How long the engine's default timeouts let writes wait for a lost host, if that is longer than a page may take. */
@@ -59,11 +54,6 @@ export interface RefereeTarget extends Pick<DrillTarget, "hosts" | "logScript" |
   readonly impossibleEvents?: readonly EventName[];
   /** They are planted in this order. */
   readonly weaknesses: Readonly<Record<string, Weakness>>;
-  /** Prints the rows of a server's own copy. Without it, a server's rows are read by the client. */
-  readonly keptScript?: string;
   /** True if only the leader answers the client's reads. */
   readonly readsOnlyFromLeader?: boolean;
-  /** Makes the lab's cluster a sound one, with a place for the client's rows. */
-  prepare(lab: Lab): Promise<void>;
-  connect(address: string, lab: Lab): Promise<DrillClient>;
 }

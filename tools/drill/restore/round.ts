@@ -1,7 +1,7 @@
 // One round: a backup, work, a mistake, and the printed commands. The servers' own clients decide whether the data is back.
 import type { Installation } from "../../lab/installation";
 import type { Lab } from "../../lab/start-lab";
-import { createDice } from "../draw";
+import { createDice } from "../dice";
 import type { Site, Source } from "./sites";
 
 interface Scene {

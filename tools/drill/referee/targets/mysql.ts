@@ -1,8 +1,12 @@
-import { mariadbOptionFile } from "../../../lab/clusters/mariadb";
-import { mysqlOptionFile } from "../../../lab/clusters/mysql";
 import { buildMysqlCommand as sql } from "../../../lab/clusters/mysql-host";
 import type { DrillTarget } from "../../drill-target";
-import { mariadbTargets, mysqlTarget } from "../../mysql";
+import {
+  mariadb as mariadbTarget,
+  mariadbFlavour,
+  mysql as mysqlTarget,
+  mysqlFlavour,
+  type Flavour,
+} from "../../targets/mysql";
 import type { RefereeTarget, Weakness } from "../target";
 import {
   breakNextStart,
@@ -15,11 +19,7 @@ import {
   stopOnThird,
 } from "./common";
 
-interface Dialect {
-  readonly optionFile: string;
-  readonly source: "master" | "source";
-  readonly replica: "slave" | "replica";
-  readonly changeSource: string;
+interface Dialect extends Flavour {
   readonly ignoreTable: string;
   /** Wraps a statement so that it changes one replica and is not logged. */
   locally(statement: string): string;
@@ -29,8 +29,8 @@ function changeReplicas(statement: string): Weakness {
   return { exposedBy: leaderChanges, plant: (site) => runOnReplicas(site, sql(statement)) };
 }
 
-function listWeaknesses(unit: string, dialect: Dialect): RefereeTarget["weaknesses"] {
-  const { optionFile, source, replica } = dialect;
+function listWeaknesses(dialect: Dialect): RefereeTarget["weaknesses"] {
+  const { unit, optionFile, source, replica } = dialect;
   const addOption = (option: string): string => `echo '${option}' >> ${optionFile}`;
   return {
     "mounted-by-hand": mountByHand(unit, "/var/lib/mysql"),
@@ -76,20 +76,14 @@ function listWeaknesses(unit: string, dialect: Dialect): RefereeTarget["weakness
 }
 
 function defineTarget(base: DrillTarget, dialect: Dialect): RefereeTarget {
-  const { hosts, unit, logScript, keptScript } = base;
-  const { optionFile, source, replica, changeSource } = dialect;
+  const { hosts, optionFile, source, replica, changeSource } = dialect;
   return {
-    engine: "mysql",
-    hosts,
-    unit,
-    logScript,
-    keptScript,
+    ...base,
     ports: [3306],
     partCount: 6,
-    electsLeader: false,
     patienceMs: 25_000,
     restartAction: "mysql/restart-server",
-    weaknesses: listWeaknesses(unit, dialect),
+    weaknesses: listWeaknesses(dialect),
     prepare: async (lab) => {
       // A failover is refused until the replicas have noticed the loss of their source.
       const timeout = `${replica}_net_timeout = 10`;
@@ -97,24 +91,17 @@ function defineTarget(base: DrillTarget, dialect: Dialect): RefereeTarget {
       const reconnect = `STOP REPLICA; ${changeSource} ${source}_heartbeat_period = 2; START REPLICA`;
       await runOnAll({ lab, hosts: hosts.slice(1) }, sql(reconnect));
     },
-    connect: (address) => base.connect(address),
   };
 }
 
-export const mariadb = defineTarget(mariadbTargets["mariadb"] as DrillTarget, {
-  optionFile: mariadbOptionFile,
-  source: "master",
-  replica: "slave",
-  changeSource: "CHANGE MASTER TO",
+export const mariadb = defineTarget(mariadbTarget, {
+  ...mariadbFlavour,
   ignoreTable: "STOP REPLICA; SET GLOBAL replicate_ignore_table = 'lab.t'; START REPLICA",
   locally: (statement) => `SET sql_log_bin = 0; ${statement}`,
 });
 
 export const mysql = defineTarget(mysqlTarget, {
-  optionFile: mysqlOptionFile,
-  source: "source",
-  replica: "replica",
-  changeSource: "CHANGE REPLICATION SOURCE TO",
+  ...mysqlFlavour,
   ignoreTable: "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (lab.t)",
   locally: (statement) =>
     `SET sql_log_bin = 0; SET GLOBAL super_read_only = OFF; ${statement}; SET GLOBAL super_read_only = ON`,

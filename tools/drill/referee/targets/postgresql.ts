@@ -1,6 +1,5 @@
 import { waitForOutput } from "../../../lab/clusters/cluster-recipe";
-import { postgresqlProcess } from "../../process-control";
-import { buildPsqlCommand as psql, connectToPostgres, password } from "../../targets";
+import { buildPsqlCommand as psql, connectToPostgres, password, postgresql as target } from "../../targets/postgresql";
 import type { EventName, RefereeTarget, Weakness } from "../target";
 import {
   breakNextStart,
@@ -15,8 +14,7 @@ import {
   stopOnThird,
 } from "./common";
 
-const { unit, logScript } = postgresqlProcess;
-const hosts = ["p1", "p2", "p3"] as const;
+const { unit, hosts } = target;
 const configuration = "/etc/postgresql/15/main";
 const reload = psql("select pg_reload_conf()");
 const set = (setting: string): string => `${psql(`alter system set ${setting}`)} && ${reload}`;
@@ -81,18 +79,14 @@ const weaknesses: RefereeTarget["weaknesses"] = {
   "third-stopped": stopOnThird(unit),
 };
 
+/** The client has an account of its own, because some weaknesses do not affect a superuser. */
 export const postgresql: RefereeTarget = {
-  engine: "postgresql",
-  hosts,
-  unit,
-  logScript,
+  ...target,
   ports: [5432],
   partCount: 6,
-  electsLeader: false,
   patienceMs: 20_000,
   restartAction: "postgresql/restart-server",
   weaknesses,
-  keptScript: psql("select id from drill"),
   prepare: async (lab) => {
     await runOnAll(
       { lab, hosts },

@@ -1,5 +1,9 @@
-import { redisProcess } from "../../process-control";
-import { configureRedis, connectToRedis } from "../../targets";
+import {
+  configureRedis,
+  redisReplication as replication,
+  redisSentinel as sentinel,
+  replicationSettings,
+} from "../../targets/redis";
 import type { RefereeTarget, Weakness } from "../target";
 import {
   breakNextStart,
@@ -11,7 +15,7 @@ import {
   stopOnThird,
 } from "./common";
 
-const { unit, logScript } = redisProcess;
+const { unit } = replication;
 const file = "/etc/redis/redis.conf";
 
 function configureReplicas(settings: string): Weakness {
@@ -60,28 +64,22 @@ const weaknesses: RefereeTarget["weaknesses"] = {
   "third-stopped": stopOnThird(unit),
 };
 
-function defineTarget(engine: string, hosts: RefereeTarget["hosts"]) {
-  const prepare: RefereeTarget["prepare"] = (lab) =>
-    configureRedis(lab, hosts, "appendonly yes appendfsync always repl-timeout 10 repl-ping-replica-period 2");
-  return { engine, hosts, unit, logScript, prepare, connect: connectToRedis };
-}
-
 export const redisReplication: RefereeTarget = {
-  ...defineTarget("redis-replication", ["g1", "g2", "g3"]),
+  ...replication,
   ports: [6379],
   partCount: 6,
-  electsLeader: false,
   patienceMs: 20_000,
   restartAction: "redis-replication/restart-server",
   weaknesses,
 };
 
 export const redisSentinel: RefereeTarget = {
-  ...defineTarget("redis-sentinel", ["s1", "s2", "s3"]),
+  ...sentinel,
+  // min-replicas-to-write is one of the weaknesses here.
+  prepare: (lab) => configureRedis(lab, sentinel.hosts, replicationSettings),
   otherUnits: ["redis-sentinel"],
   ports: [6379, 26379],
   partCount: 9,
-  electsLeader: true,
   patienceMs: 40_000,
   restartAction: "redis-sentinel/restart-member",
   weaknesses: {
