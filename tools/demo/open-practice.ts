@@ -10,6 +10,8 @@ import { openPage } from "./navigation";
 import { prepareFaultForRecovery } from "./prepare-fault";
 
 const name = "practice";
+/** The engines whose recoveries are practised with the password and the settings that a drill gives them. */
+const preparedEngines = ["postgresql", "patroni", "mysql", "redis-sentinel", "redis-cluster"];
 const getLabPassword = (engine: string): string => (engine === "cassandra" ? "cassandra" : postgresPassword);
 
 /**
@@ -40,7 +42,7 @@ export async function withPractice(
 }
 
 async function preparePractice(lab: Lab, engine: string, action: string, directory: string): Promise<string | null> {
-  await drillTargets[engine]?.prepare(lab);
+  if (preparedEngines.includes(engine)) await drillTargets[engine].prepare(lab);
   const client = openLabConsole(lab.sshConfigPath, getLabPassword(engine));
   try {
     await client.findAndKeep(lab.hosts[0]?.name ?? "", engine, name);

@@ -1,5 +1,5 @@
 import { clusterPages, type Route } from "../../renderer/state/route";
-import type { GalleryOptions } from "./recorded-core";
+import type { GalleryOptions } from "./options";
 
 /**
  * The gallery's controls for case, page, color scheme and language. Each change reloads the preview and is saved in the

@@ -1,5 +1,5 @@
 import type { Route } from "../../renderer/state/route";
-import type { GalleryOptions } from "./recorded-core";
+import type { GalleryOptions } from "./options";
 
 /** Runs the real UI with a fake IPC bridge whose responses come from recordings. */
 const urlParams = new URLSearchParams(location.search);

@@ -5,7 +5,8 @@ import { extname, join, resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { build } from "vite";
 import { ipcRequests, type RequestName } from "../../contract/ipc/channels";
-import { recordedHandlers, type GalleryOptions, shareHosts } from "./recorded-core";
+import { shareHosts, type GalleryOptions } from "./options";
+import { recordedHandlers } from "./recorded-core";
 import { listRecordedClusterIds, replaceTemporaryPaths } from "./recorded-fleet";
 
 const outputDirectory = resolve("out/gallery");

@@ -2,7 +2,8 @@ import type { Language } from "../../../contract/i18n/message";
 import { ipcRequests, type EventName, type RequestName } from "../../../contract/ipc/channels";
 import { defaultPreferences, type Preferences } from "../../../contract/model/preferences";
 import { catalogues } from "../../../main/catalogue";
-import { listFleetClusterIds, recordedHandlers, type GalleryOptions } from "../../gallery/recorded-core";
+import { listFleetClusterIds, type GalleryOptions } from "../../gallery/options";
+import { recordedHandlers } from "../../gallery/recorded-core";
 import { replaceTemporaryPaths } from "../../gallery/recorded-fleet";
 
 export interface RecordedRequest {
