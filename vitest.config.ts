@@ -7,12 +7,22 @@ import { exhaustiveFiles } from "./tools/setup/tiers/exhaustive-tests";
 
 const labFiles = [...findLabFiles()];
 const serverFiles = ["test/integration/**/*.test.ts", "test/app/**/*.test.ts"];
+const unitFiles = "test/unit/**/*.test.{ts,tsx}";
 const mockingFiles = [...findMockingFiles()];
 const unrunnableFiles = process.platform === "linux" ? [] : findLinuxUnitFiles();
 
 /** Set while the test runner lists the scenarios. Nothing runs then, so nothing needs to be built or isolated. */
 const isListing = process.env.EVENKEEL_LIST_ONLY === "true";
 const isQuickRun = process.env.EVENKEEL_QUICK_RUN === "true";
+
+const serverOptions = {
+  // These tests log in to this machine and share its lease files. The test runner isolates them, and runs several.
+  fileParallelism: false,
+  maxWorkers: 1,
+  // Lab clusters run at the same time and can hold the CPUs for a while.
+  testTimeout: 300_000,
+  sequence: { groupOrder: 2 },
+};
 
 export default defineConfig({
   test: {
@@ -25,14 +35,17 @@ export default defineConfig({
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new SummaryLineReporter()],
     setupFiles: ["tools/setup/property-runs.ts"],
-    tags: [{ name: "core", description: "A lab scenario that CI runs first when its area changes." }],
+    tags: [
+      { name: "core", description: "A lab scenario that CI runs first when its area changes." },
+      { name: "recording", description: "A lab scenario that only `npm run record` runs." },
+    ],
     projects: [
       {
         extends: true,
         plugins: isQuickRun ? [bundleSources(unitImporters)] : [],
         test: {
           name: "pure",
-          include: ["test/unit/**/*.test.{ts,tsx}"],
+          include: [unitFiles],
           exclude: [...mockingFiles, ...unrunnableFiles, ...(isQuickRun ? exhaustiveFiles : [])],
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
@@ -47,24 +60,24 @@ export default defineConfig({
         test: {
           name: "pure with mocks",
           include: mockingFiles,
-          exclude: [...unrunnableFiles],
+          exclude: [...unrunnableFiles, ...serverFiles],
           maxWorkers: 2,
           sequence: { groupOrder: 1 },
         },
       },
       {
         extends: true,
+        plugins: [bundleSources(unitImporters)],
         test: {
+          ...serverOptions,
           name: "on real servers",
           include: serverFiles,
-          exclude: labFiles,
-          // These tests log in to this machine and share its lease files.
-          fileParallelism: false,
-          maxWorkers: 1,
-          // Lab clusters run at the same time and can hold the CPUs for a while.
-          testTimeout: 300_000,
-          sequence: { groupOrder: 2 },
+          exclude: [...labFiles, ...mockingFiles],
         },
+      },
+      {
+        extends: true,
+        test: { ...serverOptions, name: "on real servers with mocks", include: mockingFiles, exclude: [unitFiles] },
       },
       {
         extends: true,
@@ -97,7 +110,8 @@ export default defineConfig({
           name: "live on the lab",
           include: labFiles,
           maxWorkers: isListing ? 1 : 2,
-          testTimeout: 300_000,
+          // Beside other labs, the longest scenarios take five minutes.
+          testTimeout: 600_000,
           sequence: { groupOrder: 3 },
           ...(isListing
             ? { isolate: false }

@@ -11,11 +11,12 @@ permissions:
   contents: read
 
 jobs:
-  shard:
+  tests:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+        # Each name but the first is a part of `npm run test:matrix`.
+        part: [all, long-runs, months, old-databases, old-jvm, older-programs, patches, systems, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -31,20 +32,20 @@ jobs:
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /opt/ghc
       # The lab takes packages from the system that it runs on, which must be Debian 12. It needs namespaces, cgroups and
       # loop devices, and mounts overlays, which cannot be written to the container's own overlay.
-      - name: Run the shard
+      - name: Run the tests
         run: >
           docker run --rm --init --privileged --cgroupns host --shm-size 2g --env CI=true
           --volume /dev:/dev --tmpfs /run:exec,dev,suid --volume /tmp --volume /var/cache/evenkeel-lab
           --volume "$RUNNER_TEMP/micromamba:/usr/local/bin/micromamba:ro"
           --volume "$PWD:/checkout" --workdir /checkout node:22-bookworm
-          sh -ec 'chmod 1777 /tmp; git config --global safe.directory "*"; npm run test:all -- --shard "$0"'
-          "${{ matrix.shard }}/${{ strategy.job-total }}"
+          sh -ec 'chmod 1777 /tmp; git config --global safe.directory "*"; npm run $0'
+          "${{ matrix.part == 'all' && 'test:all' || format('test:matrix {0}', matrix.part) }}"
       - if: always()
         run: sudo chown --recursive "$USER" .
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: test-results-${{ matrix.shard }}
+          name: test-results-${{ matrix.part }}
           path: |
             artifacts/test-results.json
             artifacts/lab-logs

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RequestInput, RequestName, RequestOutput } from "../../contract/ipc/channels";
 import type { Cluster } from "../../contract/model/inventory";
-import { connectToRunningCore } from "../../main/cli/remote-core";
+import { connectToJournalHolder } from "../../main/cli/remote-core";
 import { readProcessUsage } from "./real-app";
 import { builtCli, plainEnvironment, runBuiltCli } from "./built-cli";
 
@@ -83,7 +83,7 @@ export async function startBuiltWatch(
     if (event === "level") levels.set(cluster, level);
   });
   const firstOutput = await Promise.race([once(lines, "line"), exited]);
-  const core = await connectToRunningCore(directory);
+  const core = await connectToJournalHolder(directory);
   const stop = async (): Promise<void> => {
     await core?.close();
     child.kill();

@@ -6,7 +6,6 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { Evidence } from "../../contract/model/metric";
 import { setMemoryLimit } from "../lab/hosts/cgroups";
 import { checkLabRequirements, startLab, type Lab } from "../lab/start-lab";
-import type { Connection } from "../workload/scenario";
 import { discoverCluster, requireActivity, startBuiltWatch } from "./built-watch";
 import { readTraffic } from "./lab-cycle";
 import { printTable } from "./measure";
@@ -19,6 +18,11 @@ const sizes = [
 ];
 const memoryMb = 6_000;
 const intervalMs = 5_000;
+
+interface Connection {
+  query(statement: string): Promise<unknown>;
+  end(): Promise<unknown>;
+}
 
 interface Subject {
   readonly title: string;

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/model/inventory";
 import { addCluster, installCanary } from "../drill/operator";
-import { buildPsqlCommand } from "../drill/targets";
+import { buildPsqlCommand, postgresql } from "../drill/targets/postgresql";
 import { openLabConsole } from "../lab/console";
 import { readCpuTimeMs } from "../lab/hosts/cgroups";
 import { checkLabRequirements, startLab, type Lab } from "../lab/start-lab";
@@ -65,7 +65,7 @@ async function measureWithCanary(
 ): Promise<number> {
   const installer = openLabConsole(lab.sshConfigPath, undefined, true);
   try {
-    await installCanary(installer, await addCluster(installer, { hosts: ["p1", "p2", "p3"] }, "postgresql"));
+    await installCanary(installer, await addCluster(installer, postgresql));
   } finally {
     await installer.close();
   }

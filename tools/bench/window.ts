@@ -7,7 +7,7 @@ import type { NamedMetric } from "../../contract/model/health";
 import { buildClusterSummary } from "../../main/inventory/summary";
 import { getGalleryTimeMs } from "../gallery/clock";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
-import { listFleetClusterIds } from "../gallery/recorded-core";
+import { listFleetClusterIds } from "../gallery/options";
 import { buildCaseAssessment, buildCaseCluster } from "../gallery/recorded-fleet";
 import { openPage } from "../demo/navigation";
 import { computeMedian } from "./measure";

@@ -175,7 +175,7 @@ export function openLabConsole(
   }
 
   async function ended(runId: string, withinMs = Infinity): Promise<RunRecord> {
-    for (const end = Date.now() + withinMs; ;) {
+    for (let polls = 0, end = Date.now() + withinMs; ; await backOff(polls++)) {
       const run = await runNow(runId);
       if (run.endedAt !== null) {
         if (run.needsAcknowledgement) await ask("recovery:acknowledge", { runId, note: "seen" });
@@ -185,7 +185,6 @@ export function openLabConsole(
         throw new Error(
           `the run has not ended: ${JSON.stringify(summarizeRun(run))}\n${describeAssessment(await read())}`,
         );
-      await pause(200);
     }
   }
 
@@ -221,8 +220,7 @@ export function openLabConsole(
     },
     read,
     until: async (wanted, withinMs = 90_000) => {
-      // Polls with increasing intervals, because polling takes CPU time away from the slow operation being awaited.
-      for (let polls = 0, end = Date.now() + withinMs; ; await pause(Math.min(200 + 25 * polls++, 700))) {
+      for (let polls = 0, end = Date.now() + withinMs; ; await backOff(polls++)) {
         const assessment = await read();
         // A new critical finding is unconfirmed until a second poll, and scenarios need the confirmed result.
         if (!assessment.findings.some(isFindingSeenOnlyOnce) && (await wanted(assessment))) return assessment;
@@ -242,7 +240,7 @@ export function openLabConsole(
     rehearse: async ({ out: { planId, confirmation }, fingerprint }) => {
       const typed = confirmation.kind === "type" ? confirmation.text : "";
       const { rehearsal } = await ask("rehearsal:approve", { planId, fingerprint, typed, reason: "a test" });
-      for (; ; await pause(200)) {
+      for (let polls = 0; ; await backOff(polls++)) {
         const runs = await ask("recovery:runs", { clusterId });
         const change = findRehearsal(runs, rehearsal?.rehearsalId ?? "");
         if (change?.endedAt != null) return { change, runs: runs.filter(({ runId }) => change.runIds.includes(runId)) };
@@ -253,6 +251,11 @@ export function openLabConsole(
       if (savedIn === undefined) rmSync(directory, { recursive: true, force: true });
     },
   };
+}
+
+/** Pauses longer after each poll, because polling takes CPU time away from the slow operation being awaited. */
+function backOff(pollCount: number): Promise<void> {
+  return pause(Math.min(200 + 100 * pollCount, 1_200));
 }
 
 function readFirstClusterId(directory: string): string {

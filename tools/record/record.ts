@@ -1,16 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { hostMonitoringEngine } from "../../main/engine/registry";
 import { engines } from "../setup/all-engines";
 import { buildPackageCommand } from "../setup/package-command.mjs";
 import { listCaseNames } from "./case";
-import { readWithHelpers } from "../setup/test-files";
+import { findLabFiles, readWithHelpers } from "../setup/test-files";
 import { parseScenarios, type Scenario } from "./scenarios";
 
 /**
  * `npm run record ENGINE [CASE...]` records cases from the scenarios in `test/live/ENGINE.test.ts` and, for another
- * version or topology, `ENGINE-4.test.ts` or `ENGINE-clusters.test.ts`. It then writes the expected results. Without case names it
+ * version or topology, `ENGINE-4.test.ts` or `ENGINE-clusters.test.ts` there or in the matrix. It then writes the expected results. Without case names it
  * records every missing case. Existing expected results are rewritten only if they differ.
  */
 const [id = "", ...named] = process.argv.slice(2);
@@ -18,9 +17,8 @@ const ids = [hostMonitoringEngine, ...engines].map((engine) => engine.id);
 if (!ids.includes(id)) fail(`unknown engine "${id}"; the engines are: ${ids.join(", ")}`);
 
 const script = `tools/record/record-${id}.ts`;
-const files = readdirSync("test/live")
-  .filter((name) => new RegExp(`^${id}(-\\d+|-clusters)?\\.test\\.ts$`).test(name))
-  .map((name) => join("test/live", name))
+const files = findLabFiles()
+  .filter((file) => new RegExp(`^test/live/(matrix/[^/]+/)?${id}(-\\d+|-clusters)?\\.test\\.ts$`).test(file))
   .map((file) => ({ file, scenarios: parseScenarios(readWithHelpers(file)) }));
 const known = files.flatMap(({ scenarios }) => scenarios.flatMap(({ cases }) => cases));
 const wanted = named.length > 0 ? named : known.filter((name) => !listCaseNames(id).includes(name));

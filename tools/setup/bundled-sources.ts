@@ -1,4 +1,4 @@
-// Lab tests and `npm test` load `main` and `contract` as a bundle. Module by module, each process would spend over ten
+// Tests on real servers and `npm test` load `main` and `contract` as a bundle. Module by module, each process would spend over ten
 // seconds on them.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
@@ -37,7 +37,7 @@ export function bundleSources(importerDirectories: readonly string[]): Plugin {
 }
 
 function isBundled(path: string): boolean {
-  if (path === coreFile || !path.endsWith(".ts")) return false;
+  if (path === coreFile || !/\.tsx?$/.test(path)) return false;
   return sourceDirectories.some((directory) => path.startsWith(`${directory}/`));
 }
 

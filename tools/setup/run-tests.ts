@@ -5,29 +5,27 @@ import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
 import { computeEngineCoverage, parseEngineTestTitle, renderCoveragePage } from "./coverage/coverage-table";
 import { electronProgram } from "./electron-runtime.mjs";
 import { reportFailuresPlainly } from "./failure.mjs";
+import { canIsolateMachine } from "./isolation/own-machine";
 import { listSkippedTests } from "./skipped-tests";
 import { findLabFiles, findLabSpecs, findMachineFiles } from "./test-files";
 import { sumSeconds } from "./tiers/durations";
 import { addOutcomes, failSkipped, limitRetries } from "./tiers/outcome";
-import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
+import { limitCores, narrowPlan, planAll, planCi, planDefault, planLab, planMatrix, type TestPlan } from "./tiers/plan";
 import { readResults } from "./tiers/results";
 import { runPhases, type RunResults } from "./tiers/run-phases";
 import { saveDurations } from "./tiers/save-durations";
-import { estimateRunSeconds, listStages } from "./tiers/schedule";
-import { parseShard } from "./tiers/shards";
+import { estimateRunSeconds, listStages, plannedCores } from "./tiers/schedule";
 import { getStageId } from "./tiers/stages";
 
 interface Options {
   readonly list?: true;
   readonly stage?: readonly string[];
   readonly resume?: true;
-  readonly shard?: string;
+  readonly cores: number;
   readonly base?: string;
   readonly budget: boolean;
   readonly minutes: number;
   readonly only?: string;
-  readonly commit?: string;
-  readonly share?: string;
   readonly saveDurations?: true;
   readonly setupSeconds?: number;
 }
@@ -41,22 +39,20 @@ const originalEnvironment = { ...process.env };
 
 reportFailuresPlainly();
 const command = new Command("run-tests")
-  .addArgument(new Argument("<tier>").choices(["default", "lab", "all", "ci"]))
-  .argument("[engine]", "lab: run only this engine's scenarios")
+  .addArgument(new Argument("<tier>").choices(["default", "lab", "all", "matrix", "ci"]))
+  .argument("[part]", "lab: run only this engine's scenarios; matrix: run only this part")
   .option("--list", "print what would run and why, and run nothing")
   .option("--stage <names...>", "run only these stages, or the test files whose paths start like this")
   .option("--resume", "skip the files that have passed, unless a change has affected them since")
-  .option("--shard <number/count>", "all: run one of several parts of about equal length, such as 3/12")
+  .option("--cores <number>", "how many cores the test files may use together", Number, plannedCores)
   .option("--base <commit>", "ci: test what changed since this commit (or set EVENKEEL_CI_BASE)")
   .option("--no-budget", "ci: run every test that the change affects, however long that takes")
-  .option("--minutes <number>", "ci: the time limit, including the installation", Number, 40)
+  .option("--minutes <number>", "ci: the time limit, including the installation", Number, 30)
   .option("--only <part>", 'ci: "core" runs all core scenarios and nothing else')
   .option("--save-durations", "update the estimates from the runs in this checkout, and run nothing")
   .addOption(new Option("--setup-seconds <number>").argParser(Number).hideHelp())
-  .addOption(new Option("--commit <hash>").hideHelp())
-  .addOption(new Option("--share <number>").hideHelp())
   .parse();
-const [tier, engine] = command.args;
+const [tier, part] = command.args;
 const options = command.opts<Options>();
 // Loading the engines takes seconds, and `npm test` does not need them.
 const engines = tier === "default" ? [] : (await import("./all-engines")).engines;
@@ -74,33 +70,38 @@ if (options.saveDurations === true) {
 }
 
 function checkOptions(): void {
-  if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
-  if ((options.commit ?? options.share) !== undefined || (options.only ?? "core") !== "core")
-    throw new Error(
-      "Tests are selected by what changed, not in shares. Use --base COMMIT, --only core or --stage FILE.",
-    );
+  if (part !== undefined && tier !== "lab" && tier !== "matrix")
+    throw new Error(`To test one engine, run: npm run test:lab ${part}`);
+  if ((options.only ?? "core") !== "core") throw new Error('--only takes "core". To run one file, use --stage FILE.');
   if (
     tier !== "ci" &&
     ["base", "budget", "minutes", "only"].some((name) => command.getOptionValueSource(name) === "cli")
   )
     throw new Error("--base, --no-budget, --minutes and --only are options of .ci/run.");
-  if (options.shard !== undefined && tier !== "all") throw new Error("--shard is an option of npm run test:all.");
+  if (!(options.cores > 0)) throw new Error("--cores must be a positive number.");
   if (!(options.minutes > 0)) throw new Error("--minutes must be a positive number.");
 }
 
 async function makePlan(): Promise<TestPlan> {
   checkOptions();
   if (tier !== "lab" && options.list !== true) ensurePostgresInstalled();
-  const plan = await planTier();
+  // Without isolation, the tests that log in to this machine must run one at a time.
+  const plan = limitCores(await planTier(), canIsolateMachine() ? options.cores : 0);
   return options.stage === undefined ? plan : narrowPlan(plan, options.stage);
 }
 
 async function planTier(): Promise<TestPlan> {
-  if (tier === "lab") return planLab(engine, engineIds);
-  if (tier === "all") return planAll(engineIds, options.shard === undefined ? undefined : parseShard(options.shard));
+  if (tier === "lab") return planLab(part, engineIds);
+  if (tier === "matrix") return planMatrix(part, engineIds);
+  if (tier === "all") return planAll(engineIds, mayBeNamed);
   if (tier === "default") return planDefault();
   const base = [options.base, process.env.EVENKEEL_CI_BASE].find((one) => (one ?? "") !== "");
   return planCi({ base, hasBudget: options.budget, isCoreOnly: options.only === "core" }, engineIds);
+}
+
+/** A name that is not a path is that of a stage, which any file may belong to. */
+function mayBeNamed(file: string): boolean {
+  return options.stage?.some((name) => !name.startsWith("test/") || file.startsWith(name)) ?? true;
 }
 
 function printTests({ phases, verdicts }: TestPlan): void {
@@ -126,7 +127,7 @@ function getElapsedSeconds(): number {
 
 async function runPlan({ phases }: TestPlan): Promise<RunResults> {
   if (tier !== "default")
-    for (const { what, why } of listSkippedTests(tier === "lab"))
+    for (const { what, why } of listSkippedTests(tier === "lab" || tier === "matrix"))
       console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
   // Otherwise `npm test` and the lab's builds would unpack Electron at the same time.
   if (tier === "ci") electronProgram();
@@ -137,7 +138,7 @@ async function runPlan({ phases }: TestPlan): Promise<RunResults> {
     resume: options.resume === true,
     getRemainingSeconds: () => limitSeconds - getElapsedSeconds(),
   });
-  if (tier === "all" && options.shard === undefined) await writeCoveragePage(run);
+  if (tier === "all") await writeCoveragePage(run);
   return run;
 }
 
@@ -154,10 +155,11 @@ function printOutcome({ phases, summary, outcomes }: TestPlan, run: RunResults):
   const outcome = limitRetries(addOutcomes([...outcomes, ...run.results.map((result) => result.outcome)]));
   const { passed, failed, skipped, notes } = isCi ? failSkipped(outcome) : outcome;
   console.log(`\nDurations, ${(getElapsedSeconds() / 60).toFixed(1)} min in all:`);
-  for (const { id, seconds } of run.results) {
+  for (const { id, seconds, cpuSeconds } of run.results) {
     const tests = listStages(phases).find((stage) => getStageId(stage) === id)?.tests;
+    const cpu = cpuSeconds === null ? "" : `${String(cpuSeconds).padStart(6)} s of CPU`;
     console.log(
-      `${String(seconds).padStart(6)} s  ${id}${tests === undefined ? "" : ` (estimate: ${sumSeconds(tests)} s)`}`,
+      `${String(seconds).padStart(6)} s${cpu}  ${id}${tests === undefined ? "" : ` (estimate: ${sumSeconds(tests)} s)`}`,
     );
   }
   console.log([...summary, ...run.notes, ...notes, ""].join("\n"));

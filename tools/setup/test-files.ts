@@ -27,7 +27,7 @@ export function listImports(file: string): readonly string[] {
     importsByFile.get(file) ??
     [...readFileSync(file, "utf8").matchAll(/(?:^(?:(?:im|ex)port (?!type ).*|\}) from |await import\()"(\.[^"]+)"/gm)]
       .map(([, path]) => join(dirname(file), path ?? "").replaceAll("\\", "/"))
-      .flatMap((path) => [`${path}.ts`, `${path}/index.ts`])
+      .flatMap((path) => [`${path}.ts`, `${path}.tsx`, `${path}/index.ts`])
       .filter((path) => existsSync(path));
   importsByFile.set(file, imports);
   return imports;
@@ -70,9 +70,9 @@ export function findMachineFiles(): readonly string[] {
   );
 }
 
-/** Lists the unit test files that mock modules and therefore cannot share a module cache with other files. */
+/** Lists the test files that mock modules, and therefore can use neither a shared module cache nor the bundle. */
 export function findMockingFiles(): readonly string[] {
-  return findTestFiles(/^test\/unit\/.*\.test\.tsx?$/).filter((file) =>
+  return findTestFiles(/\.test\.tsx?$/).filter((file) =>
     /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(file, "utf8")),
   );
 }

@@ -8,10 +8,16 @@ import { findRequiredTests, findStaleCoreRows, packagedStartFile } from "../../.
 import { sumSeconds } from "../../../tools/setup/tiers/durations";
 import { countSkipped, evaluateCheck } from "../../../tools/setup/tiers/outcome";
 import { computeFingerprint, findReusableResult } from "../../../tools/setup/tiers/results";
-import { arrangeFiles, fitStage, listStages, runInSequence } from "../../../tools/setup/tiers/schedule";
+import {
+  arrangeFiles,
+  estimateRunSeconds,
+  fitStage,
+  hasRoomFor,
+  listStages,
+  runInSequence,
+} from "../../../tools/setup/tiers/schedule";
 import { budgetSeconds, selectForCi } from "../../../tools/setup/tiers/selection";
-import { parseShard, selectShard } from "../../../tools/setup/tiers/shards";
-import { buildStage, defineFileStages, getStageId, unitStage } from "../../../tools/setup/tiers/stages";
+import { defineFileStages, getStageId } from "../../../tools/setup/tiers/stages";
 
 const engines = ["etcd", "hdfs", "yarn", "flink"];
 
@@ -31,6 +37,7 @@ function defineFile(stem: string, engine: string, rows: string[], tags: string[]
       opensCluster: row === "A",
       startSeconds: 30,
       testSeconds: 20,
+      cores: 0.5,
     };
   });
 }
@@ -156,34 +163,34 @@ describe("the stage of a file", () => {
   });
 });
 
-it("runs a lab that needs every processor once, and alone", () => {
-  const files = ["patch/hadoop", "hdfs"].flatMap((name) => defineFile(name, "hdfs", listRows(1)));
-  const phases = arrangeFiles(defineFileStages(files, files));
-  expect(listStages(phases).map(getStageId)).toEqual(["test/live/hdfs.test.ts", "test/live/patch/hadoop.test.ts"]);
-  expect(phases.at(-1)).toEqual(runInSequence(listStages(phases)[1]));
-});
+describe("the schedule", () => {
+  const defineStages = (count: number, cores: number) => {
+    const files = listRows(count).flatMap((name) =>
+      defineFile(name, "etcd", ["x"]).map((test) => ({ ...test, cores })),
+    );
+    return defineFileStages(files, files);
+  };
 
-describe("shards", () => {
-  const files = Array.from({ length: 60 }, (_, index) =>
-    defineFile(`etcd-${index}`, "etcd", listRows(1 + index)),
-  ).flat();
-  const phases = [runInSequence(unitStage, buildStage), ...arrangeFiles(defineFileStages(files, files))];
-  const split = (count: number) =>
-    Array.from({ length: count }, (_, index) => listStages(selectShard(phases, { number: index + 1, count })));
-
-  it.each([1, 5, 12, 70])("run every stage once among %i, and each builds the app", (count) => {
-    const listIds = (stages) => stages.filter((stage) => stage !== buildStage).map(getStageId);
-    expect(split(count).flatMap(listIds).toSorted()).toEqual(listIds(listStages(phases)).toSorted());
-    expect(split(count).filter((stages) => !stages.includes(buildStage))).toEqual([]);
+  it.each([
+    [0.25, 2, 100],
+    [0.5, 2, 200],
+    [1, 2, 400],
+    [3, 2, 800],
+    [0.25, 0, 800],
+  ])("runs 16 files of 50 s that use %d cores each on %d cores in %d s", (fileCores, cores, seconds) => {
+    expect(estimateRunSeconds(arrangeFiles(defineStages(16, fileCores), cores))).toBe(seconds);
   });
 
-  it("are about equally long, and the first has fewer files because it runs the other stages", () => {
-    const [first, ...others] = split(5).map((stages) => sumSeconds(stages.flatMap(({ tests = [] }) => tests)));
-    expect(Math.max(...others) - Math.min(...others)).toBeLessThan(100);
-    expect(first).toBeLessThan(Math.min(...others) - 250);
+  it("limits the number of files that only wait, because each takes memory", () => {
+    const [next, ...running] = defineStages(20, 0.01);
+    expect(hasRoomFor(next, running, 2)).toBe(false);
   });
 
-  it.each(["3", "0/4", "5/4", "1/0", "1.5/4", ""])("reject %j", (text) => {
-    expect(() => parseShard(text)).toThrow("such as 3/12");
+  it("starts the longest file first, and runs one that needs every processor alone", () => {
+    const busy = { ...all[0], file: "test/integration/ssh/connection-limits.test.ts" };
+    const files = [busy, ...defineFile("short", "etcd", listRows(1)), ...defineFile("long", "etcd", listRows(2))];
+    const phases = arrangeFiles(defineFileStages(files, files));
+    expect(listStages(phases).map(getStageId)).toEqual([files[2].file, files[1].file, busy.file]);
+    expect(phases.at(-1)).toEqual(runInSequence(listStages(phases)[2]));
   });
 });

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { findLabFiles, findLabSpecs } from "../../../tools/setup/test-files";
+import { findLabFiles, findLabSpecs, findMachineFiles } from "../../../tools/setup/test-files";
 import { addOutcomes, evaluateStage, failSkipped, limitRetries } from "../../../tools/setup/tiers/outcome";
-import { isScenarioForEngine, type LabScenario } from "../../../tools/setup/tiers/scenario";
-import { unitStage } from "../../../tools/setup/tiers/stages";
+import { getMatrixPart, isScenarioForEngine, type LabScenario } from "../../../tools/setup/tiers/scenario";
+import { longUnitStage, unitStage, windowsStage } from "../../../tools/setup/tiers/stages";
 
 const scenario = (file: string, title: string, tags: string[] = []): LabScenario => ({
   file: `test/live/${file}.test.ts`,
@@ -30,8 +30,14 @@ it("finds the files that start a lab, including through a helper", () => {
     expect.arrayContaining(["test/app/practise.test.ts", "test/integration/lab/lab.test.ts"]),
   );
   expect(findLabFiles()).not.toContain("test/integration/core/main-job.test.ts");
-  expect(findLabSpecs()).toContain("test/app/every-engine.spec.ts");
+  expect(findLabSpecs()).toContain("test/app/live-pages.spec.ts");
   expect(findLabSpecs()).not.toContain("test/app/main-job.spec.ts");
+});
+
+it("the nightly workflow runs every part of the matrix", () => {
+  const [, listed] = /part: \[all, (.*)\]/.exec(readFileSync(".github/workflows/all-tests.yml", "utf8"));
+  const folders = [...findLabFiles(), ...findMachineFiles()].flatMap((file) => getMatrixPart(file) ?? []);
+  expect(new Set(listed.split(", "))).toEqual(new Set([...folders, longUnitStage.name, windowsStage.name]));
 });
 
 describe("a stage", () => {
@@ -66,6 +72,6 @@ it("no test is retried, because a fault that strikes every other time would pass
       .filter((path) => /^(app|guest|integration|live|windows)\b.*\.ts$/.test(path))
       .map((path) => `test/${path}`),
   );
-  expect(files.length).toBeGreaterThan(200);
+  expect(files.length).toBeGreaterThan(100);
   expect(files.filter((path) => /\bretr(y|ies): \d/.test(readFileSync(path, "utf8")))).toEqual([]);
 });

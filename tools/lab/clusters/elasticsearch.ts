@@ -53,7 +53,7 @@ export const opensearch = defineSearchCluster({
 });
 
 /** Every host has the commands `api METHOD PATH [BODY]`, which asks its node, and `start-node`. */
-export function defineSearchCluster(cluster: SearchCluster): ClusterRecipe {
+function defineSearchCluster(cluster: SearchCluster): ClusterRecipe {
   const { name, product, version, hostPrefix, firstNumber } = cluster;
   return {
     name,

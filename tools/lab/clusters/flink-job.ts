@@ -53,24 +53,6 @@ export function buildSwitchScript(name: JobSwitch, isOn: boolean): string {
   return isOn ? `mkdir -p ${directory} && touch ${directory}/${name}` : `rm -f ${directory}/${name}`;
 }
 
-/** Returns a script that compiles the job `chained` for Flink 1, whose source and sink form a single vertex. */
-export function buildChainedJobScript(jarPath: string): string {
-  return `set -e; cd "$(mktemp -d)"
-cat > Chained.java <<'END'
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
-import org.apache.flink.streaming.api.functions.sink.DiscardingSink;
-public class Chained {
-  public static void main(String[] arguments) throws Exception {
-    StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment();
-    job.fromSequence(0, 1L << 40).filter(number -> { Thread.sleep(50); return true; }).addSink(new DiscardingSink<>());
-    job.execute("chained");
-  }
-}
-END
-java -m jdk.compiler/com.sun.tools.javac.Main -proc:none -nowarn -cp /opt/flink/lib/flink-dist*.jar Chained.java 2>&1
-java -m jdk.jartool/sun.tools.jar.Main --create --file ${jarPath} --main-class Chained Chained.class`;
-}
-
 const waitLimitMs = 180_000;
 const keyCount = 16;
 

@@ -131,22 +131,6 @@ END`,
   },
 };
 
-/** Starts a session cluster named `count`. Its fixed high availability ID and its paths without a job ID are allowed but discouraged. */
-export const startSessionScript = `runuser -l flink -c '/opt/flink/bin/yarn-session.sh -d -nm count -Dhigh-availability.cluster-id=fixed -Dexecution.checkpointing.create-subdir=false' 2>&1`;
-
-/** The same hosts, with the job in a YARN session cluster. */
-export const flinkYarnSession: ClusterRecipe = {
-  ...flinkYarn,
-  name: "flink-yarn-session",
-  bringUp: async (runOn) => {
-    await startHadoop(runOn);
-    await runOn("fy1", startSessionScript);
-    const client = createYarnFlinkClient(runOn);
-    await client.submitJob("/opt/flink/count.jar");
-    await client.waitForCheckpoint();
-  },
-};
-
 async function startHadoop(runOn: HostScriptRunner): Promise<void> {
   await runOn(
     "fy1",

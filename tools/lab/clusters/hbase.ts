@@ -167,7 +167,6 @@ export async function startHbaseWriter(runOn: HostScriptRunner) {
   );
   await waitForOutput(runOn, "hb3", `sleep 0.5; wc -l <${keys}`, /^\d\d/);
   return {
-    countRows: async (): Promise<number> => Number(await runOn("hb3", `wc -l <${keys}`)),
     /** Returns the client's summary, or the error with which a write failed. */
     stop: async (): Promise<string> => {
       await waitForOutput(runOn, "hb3", `touch ${keys}.stop; sleep 0.5; cat ${keys}.out`, /\S/);

@@ -26,6 +26,8 @@ const files = {
     "dfs.namenode.checkpoint.dir": "/var/lib/hadoop/checkpoint",
     "dfs.datanode.data.dir": "/data/1/hdfs",
     "dfs.heartbeat.interval": 1,
+    // By default a volume takes no block unless 1 GiB stays free, and the lab's disks are smaller.
+    "dfs.datanode.round-robin-volume-choosing-policy.additional-available-space": 0,
   },
 };
 

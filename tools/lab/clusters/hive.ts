@@ -1,8 +1,8 @@
-import { waitForOutput, type ClusterRecipe, type HostScriptRunner, type HostWithAddress } from "./cluster-recipe";
-import { buildHadoopUnitScript, formatSiteXml, version as hadoopVersion, type HadoopProperties } from "./hadoop-host";
-import { buildSmallHdfsScript, hbase, startSmallHdfs } from "./hbase";
+import { waitForOutput, type ClusterRecipe, type HostScriptRunner } from "./cluster-recipe";
+import { formatSiteXml, version as hadoopVersion, type HadoopProperties } from "./hadoop-host";
+import { buildSmallHdfsScript, startSmallHdfs } from "./hbase";
 import { mariadb, mariadbLayer } from "./mariadb";
-import { buildCreateObjectsSql, buildMysqlCommand, mysqlLogins, waitForServers } from "./mysql-host";
+import { buildMysqlCommand, mysqlLogins } from "./mysql-host";
 
 const version = "4.0.1";
 const startupTimeoutMs = 400_000;
@@ -33,49 +33,6 @@ export const hive: ClusterRecipe = {
     for (const service of services) await Promise.all(["hv2", "hv3"].map((host) => start(runOn, host, service)));
   },
 };
-
-/** The `hbase` cluster with YARN and Hive: the ResourceManager and MariaDB on hb1, a NodeManager on hb2, Hive on hb3. */
-export const hadoopStack: ClusterRecipe = {
-  name: "hadoop-stack",
-  layers: [...(hbase.layers ?? []), ...layers],
-  hosts: hbase.hosts.map((host) => ({ ...host, memoryMb: 3072, disks: [...host.disks, "/var/lib/mysql"] })),
-  prepare: (host, all) => `${hbase.prepare(host, all)}\n${buildStackScript(host)}`,
-  bringUp: async (runOn, all) => {
-    await waitForServers(runOn, all.slice(0, 1));
-    await runOn("hb1", buildMysqlCommand(buildCreateObjectsSql()));
-    await Promise.all([hbase.bringUp(runOn, all), loadSchema(runOn, "hb1")]);
-    await runOn("hb1", "systemctl enable --now hadoop-yarn-resourcemanager 2>&1");
-    await runOn("hb2", "systemctl enable --now hadoop-yarn-nodemanager 2>&1");
-    for (const service of services) await start(runOn, "hb3", service);
-    const metrics = "sleep 0.5; curl -s -m 5 hb1:8088/ws/v1/cluster/metrics";
-    await waitForOutput(runOn, "hb1", metrics, '"activeNodes":1', startupTimeoutMs);
-  },
-};
-
-function buildStackScript(host: HostWithAddress): string {
-  if (host.name === "hb3") return buildHiveScript("hb1", ["hb3"]);
-  const site = {
-    "yarn.resourcemanager.hostname": "hb1",
-    "yarn.nodemanager.address": "hb2:8041",
-    "yarn.nodemanager.resource.memory-mb": 1024,
-    "yarn.nodemanager.local-dirs": "/home/yarn/local",
-    "yarn.nodemanager.log-dirs": "/home/yarn/logs",
-    // The NodeManager's directories are on the host's small root file system.
-    "yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage": 99,
-  };
-  const queues = {
-    "yarn.scheduler.capacity.root.queues": "default",
-    "yarn.scheduler.capacity.root.default.capacity": 100,
-  };
-  // A primary without replicas must not wait for one.
-  const database = `${mariadb.prepare(host, [host])}\nsed -i /^rpl_semi_sync/d /etc/mysql/mariadb.conf.d/90-lab.cnf`;
-  return `${host.name === "hb1" ? database : buildHadoopClientScript("hb1")}
-useradd --system --create-home --shell /bin/bash yarn
-ln -s /opt/hadoop/bin/yarn /usr/local/bin/yarn
-${buildFileScript("/etc/hadoop/conf/yarn-site.xml", site)}
-${buildFileScript("/etc/hadoop/conf/capacity-scheduler.xml", queues)}
-${buildHadoopUnitScript("yarn", host.name === "hb1" ? "resourcemanager" : "nodemanager")}`;
-}
 
 function buildFileScript(path: string, properties: HadoopProperties): string {
   return `cat > ${path} <<'END'\n${formatSiteXml(properties)}\nEND`;

@@ -79,24 +79,6 @@ export const kafka2 = defineKafkaCluster(
   })),
 );
 
-/** A cluster of one process on this host, with JMX. */
-export function defineLoneKafka(
-  { name, lastNumber }: Pick<HostWithAddress, "name" | "lastNumber">,
-  version = "3.9.2",
-): ClusterRecipe {
-  const host = { name, lastNumber, id: 2, roles: "broker,controller", javaOptions: jmxOptions.join(" ") } as const;
-  const recipe = defineKafkaCluster(kafkaCombined.name, version, [host]);
-  const ownId = Buffer.from(name.padEnd(16, "-")).toString("base64url");
-  return {
-    ...recipe,
-    prepare: (placed, all) =>
-      recipe
-        .prepare(placed, all)
-        .replaceAll(clusterId, ownId)
-        .replace(/(replication\.factor|min\.isr|min\.insync\.replicas)=\d/g, "$1=1"),
-  };
-}
-
 function defineKafkaCluster(name: string, version: string, hosts: readonly KafkaHost[]): ClusterRecipe {
   const controllers = hosts.filter((host) => host.roles.includes("controller"));
   const brokers = hosts.filter((host) => host.roles.includes("broker"));

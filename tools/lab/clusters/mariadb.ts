@@ -84,7 +84,7 @@ MASTER_PASSWORD = '${password}', MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RET
   },
 };
 
-/** The same cluster on other hosts. A round of the drill mostly waits, so several can run side by side. */
+/** The same cluster on other hosts, so that one lab can have several. */
 export const mariadbCopies: readonly ClusterRecipe[] = ["b", "c"].map((letter, at) => ({
   ...mariadb,
   name: `mariadb-${letter}`,

@@ -8,7 +8,7 @@ import type { ClusterRecipe } from "./cluster-recipe";
 import { elasticsearch, elasticsearch8, opensearch } from "./elasticsearch";
 import { etcd } from "./etcd";
 import { flink, flink1 } from "./flink";
-import { flinkYarn, flinkYarnSession } from "./flink-yarn";
+import { flinkYarn } from "./flink-yarn";
 import { hadoop } from "./hadoop";
 import { hadoop2 } from "./hadoop-2";
 import { hbase, hbaseZooKeeper } from "./hbase";
@@ -16,7 +16,7 @@ import { hdfs } from "./hdfs";
 import { hdfsByHand } from "./hdfs-by-hand";
 import { hdfsFederated } from "./hdfs-federated";
 import { hdfsKerberos } from "./hdfs-kerberos";
-import { hadoopStack, hive } from "./hive";
+import { hive } from "./hive";
 import { kafka, kafka2, kafkaCombined, kafkaZooKeeper } from "./kafka";
 import { galera, mariadb, mariadbCopies, mariadbWithPercona } from "./mariadb";
 import { monitoring } from "./monitoring";
@@ -81,11 +81,9 @@ export const clusterRecipes: readonly ClusterRecipe[] = [
   hbase,
   hbaseZooKeeper,
   hive,
-  hadoopStack,
   flink,
   flink1,
   flinkYarn,
-  flinkYarnSession,
   spark,
   spark2,
   sparkWithJob,

@@ -18,6 +18,7 @@ export function chooseCgroupPaths(labName: string): LabCgroups {
   if (existsSync(join(mountPoint, "cgroup.controllers"))) return { unified: join(mountPoint, labName) };
   const own = new Map(
     readFileSync("/proc/self/cgroup", "utf8")
+      .trim()
       .split("\n")
       .map((line) => line.split(":"))
       .map(([, controllers = "", path = "/"]) => [controllers === "" ? "unified" : controllers, path] as const),
@@ -50,12 +51,6 @@ export function setCpuShare(groups: LabCgroups, host: string, percent: number | 
   const quotaUs = percent === null ? null : Math.max(1_000, Math.round((periodUs * percent) / 100));
   if (groups["cpu"] !== undefined) writeFileSync(join(groups["cpu"], host, "cpu.cfs_quota_us"), String(quotaUs ?? -1));
   else writeFileSync(join(getUnifiedPath(groups), host, "cpu.max"), `${quotaUs ?? "max"} ${periodUs}`);
-}
-
-/** Lets the lab compete for the processors like this many processes. By default all its hosts together count as one. */
-export function setCpuWeight(groups: LabCgroups, processes: number): void {
-  if (groups["cpu"] !== undefined) writeFileSync(join(groups["cpu"], "cpu.shares"), String(1_024 * processes));
-  else writeFileSync(join(getUnifiedPath(groups), "cpu.weight"), String(100 * processes));
 }
 
 /** Returns the CPU time that all processes of the host have used, including those that have exited. */

@@ -17,7 +17,7 @@ const enginesByAlias: Readonly<Record<string, readonly string[]>> = {
 const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/\.md$|^(docs|\.github)\/|^(LICENSE|\.git\w+|\.ox\w+\.json)$/, []],
   // `npm test` covers these, or else a test file counts as changed because it imports them.
-  [/^test\/(unit|recordings|fixtures|windows)\/|^test\/.*\.ts$|^tools\/(bench|drill|record|walk|wine)\//, []],
+  [/^test\/(unit|recordings|fixtures|windows)\/|^test\/.*\.ts$|^tools\/(bench|drill|record|wine)\//, []],
   // Only `npm run test:guest` uses these.
   [/^tools\/lab\/(guest|layers\/kernel)\//, []],
   [/^main\/engine\/shared\/postgresql-server\//, ["postgresql", "patroni"]],

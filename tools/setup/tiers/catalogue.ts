@@ -1,9 +1,9 @@
 // Lists every test outside `npm test`, with what the selection needs to know about it.
-import { findLabSpecs, findMachineFiles, listWithHelpers, readWithHelpers } from "../test-files";
+import { findLabFiles, findLabSpecs, findMachineFiles, listWithHelpers, readWithHelpers } from "../test-files";
 import { findArea } from "./areas";
 import { estimateDuration, type FileDuration } from "./durations";
 import { listScenarios } from "./list-scenarios";
-import { isJvmTestFile, type LabScenario } from "./scenario";
+import { getMatrixPart, isJvmTestFile, type LabScenario } from "./scenario";
 
 export type SuiteName = "servers" | "app" | "app-lab" | "lab" | "heavy-lab";
 
@@ -21,8 +21,17 @@ export function needsLab({ suite }: Pick<SelectableTest, "suite">): boolean {
   return suite !== "servers" && suite !== "app";
 }
 
-export async function listSelectableTests(engines: readonly string[]): Promise<readonly SelectableTest[]> {
-  const scenarios = await listScenarios();
+/** Loading every lab file takes half a minute, so a run of a few files says which it wants. */
+export type FileFilter = (file: string) => boolean;
+
+const isOutsideMatrix: FileFilter = (file) => getMatrixPart(file) === null;
+
+export async function listSelectableTests(
+  engines: readonly string[],
+  isWanted = isOutsideMatrix,
+): Promise<readonly SelectableTest[]> {
+  const listed = await listScenarios(findLabFiles().filter(isWanted));
+  const scenarios = listed.filter(({ tags }) => !tags.includes("recording"));
   const describeFile = (file: string, suite: SuiteName): readonly SelectableTest[] => {
     const source = readWithHelpers(file);
     const isLive = file.startsWith("test/live/");
@@ -41,7 +50,11 @@ export async function listSelectableTests(engines: readonly string[]): Promise<r
     ...[...new Set(scenarios.map(({ file }) => file))].flatMap((file) =>
       describeFile(file, isJvmTestFile(file) ? "heavy-lab" : "lab"),
     ),
-    ...findLabSpecs().flatMap((file) => describeFile(file, "app-lab")),
-    ...findMachineFiles().flatMap((file) => describeFile(file, file.endsWith(".spec.ts") ? "app" : "servers")),
+    ...findLabSpecs()
+      .filter(isWanted)
+      .flatMap((file) => describeFile(file, "app-lab")),
+    ...findMachineFiles()
+      .filter(isWanted)
+      .flatMap((file) => describeFile(file, file.endsWith(".spec.ts") ? "app" : "servers")),
   ];
 }

@@ -7,14 +7,18 @@ export interface FileDuration {
   readonly startSeconds: number;
   /** The mean of the file's scenarios, or the whole file outside test/live. */
   readonly testSeconds: number;
+  /** The file's CPU time divided by its duration. */
+  readonly cores: number;
 }
 
-/** `[startSeconds, testSeconds]` by file. */
+const usualCores = 0.45;
+
+/** `[startSeconds, testSeconds, cores]` by file. */
 const secondsByFile: Readonly<Record<string, readonly number[]>> = measured;
 
 export function estimateDuration(file: string, source: string, sharesCluster: boolean): FileDuration {
-  const [startSeconds = 0, testSeconds = 0] = secondsByFile[file] ?? guessSeconds(file, source, sharesCluster);
-  return { startSeconds, testSeconds };
+  const [startSeconds = 0, testSeconds = 0, cores] = secondsByFile[file] ?? guessSeconds(file, source, sharesCluster);
+  return { startSeconds, testSeconds, cores: cores ?? usualCores };
 }
 
 function guessSeconds(file: string, source: string, sharesCluster: boolean): readonly number[] {

@@ -2,12 +2,13 @@ import { relative } from "node:path";
 import { createVitest } from "vitest/node";
 import { joinTitles, type LabScenario } from "./scenario";
 
-/** Loads the lab's test files without running them. Includes the tests that this machine would skip. */
-export async function listScenarios(): Promise<readonly LabScenario[]> {
+/** Loads lab test files without running them. Includes the tests that this machine would skip. */
+export async function listScenarios(files: readonly string[]): Promise<readonly LabScenario[]> {
+  if (files.length === 0) return [];
   process.env.EVENKEEL_LIST_ONLY = "true";
   const vitest = await createVitest("test", { project: ["live on the lab"], watch: false, reporters: [{}] });
   try {
-    const { testModules, unhandledErrors } = await vitest.collect();
+    const { testModules, unhandledErrors } = await vitest.collect([...files]);
     const errors = [
       ...unhandledErrors.map(String),
       ...testModules.flatMap((module) => module.errors().map(({ message }) => `${module.moduleId}: ${message}`)),

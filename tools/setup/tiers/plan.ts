@@ -4,14 +4,13 @@ import { getSshdPath } from "../../lab/sshd";
 import { listHostScripts } from "../host-scripts";
 import { checkProgramInstalled, checkWindowRequirements } from "../skipped-tests";
 import { findLinuxUnitFiles } from "../test-files";
-import { listSelectableTests, needsLab } from "./catalogue";
+import { listSelectableTests, needsLab, type FileFilter } from "./catalogue";
 import { findChanges } from "./changes";
 import { findRequiredTests, findStaleCoreRows, isCoreScenario } from "./core-scenarios";
 import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
-import { isScenarioForEngine } from "./scenario";
+import { getMatrixPart, isScenarioForEngine } from "./scenario";
 import { arrangeFiles, listStages, runInSequence, type TestPhase } from "./schedule";
 import { describeSelection, selectForCi, type CiSelection } from "./selection";
-import { selectShard, type Shard } from "./shards";
 import * as stages from "./stages";
 
 interface CiRequest {
@@ -30,16 +29,17 @@ export interface TestPlan {
   readonly outcomes: readonly TestOutcome[];
 }
 
-export function planDefault(unit = stages.unitStage): TestPlan {
-  const { stage, skipped } = chooseEndToEndStage(
-    unit === stages.longUnitStage || process.env.EVENKEEL_WHOLE_MAIN_JOB === "true",
-  );
+/** What `npm test` leaves out of the unit tests and the lint rules. */
+const thoroughPhase: TestPhase = [...runInSequence(stages.exhaustiveStage), ...runInSequence(stages.typedLintStage)];
+
+export function planDefault(isWholeMainJob = process.env.EVENKEEL_WHOLE_MAIN_JOB === "true"): TestPlan {
+  const { stage, skipped } = chooseEndToEndStage(isWholeMainJob);
   const shellLint = chooseShellLintStage();
   return {
     // The main job mostly waits, and the static checks use one core.
     phases: [
       [
-        ...runInSequence(unit),
+        ...runInSequence(stages.unitStage),
         ...runInSequence(stages.buildStage, ...stage, ...stages.staticCheckStages, ...shellLint.stage),
       ],
     ],
@@ -102,16 +102,30 @@ export async function planLab(engine: string | undefined, engines: readonly stri
   };
 }
 
-export async function planAll(engines: readonly string[], shard?: Shard): Promise<TestPlan> {
-  const all = await listSelectableTests(engines);
-  const first = planDefault(stages.longUnitStage);
-  const phases = [
-    ...first.phases,
-    runInSequence(stages.typedLintStage),
-    ...arrangeFiles(stages.defineFileStages(all, all)),
-    runInSequence(stages.windowsStage),
-  ];
-  return { ...first, phases: shard === undefined ? phases : selectShard(phases, shard) };
+export async function planAll(engines: readonly string[], isNamed: FileFilter): Promise<TestPlan> {
+  const all = await listSelectableTests(engines, (file) => getMatrixPart(file) === null && isNamed(file));
+  const first = planDefault(true);
+  return { ...first, phases: [...first.phases, thoroughPhase, ...arrangeFiles(stages.defineFileStages(all, all))] };
+}
+
+/** Plans one part of the matrix, or all of them. A part is a folder of lab tests, or a stage that has no lab. */
+export async function planMatrix(part: string | undefined, engines: readonly string[]): Promise<TestPlan> {
+  const all = await listSelectableTests(engines, (file) => getMatrixPart(file) !== null);
+  const others = [stages.longUnitStage, stages.windowsStage];
+  const parts = [...new Set(all.map(({ file }) => getMatrixPart(file))), ...others.map(({ name }) => name)];
+  if (part !== undefined && !parts.includes(part))
+    throw new Error(`The matrix has no part "${part}". Choose one of: ${parts.join(", ")}.`);
+  const isWanted = (name: string | null): boolean => part === undefined || name === part;
+  const selected = all.filter(({ file }) => isWanted(getMatrixPart(file)));
+  return {
+    phases: [
+      runInSequence(stages.buildStage),
+      ...arrangeFiles(stages.defineFileStages(selected, all)),
+      runInSequence(...others.filter(({ name }) => isWanted(name))),
+    ],
+    summary: [],
+    outcomes: [],
+  };
 }
 
 export async function planCi(
@@ -137,7 +151,7 @@ export async function planCi(
   return {
     phases: [
       runInSequence(stages.npmTestStage),
-      [...runInSequence(stages.exhaustiveStage), ...runInSequence(stages.typedLintStage)],
+      thoroughPhase,
       ...arrangeFiles(stages.defineFileStages(selected, all, required)),
     ],
     verdicts: selection.verdicts,
@@ -168,4 +182,10 @@ export function narrowPlan(plan: TestPlan, names: readonly string[]): TestPlan {
   );
   const lacksBuild = kept.some(({ tests }) => tests !== undefined) && !kept.some(({ builds }) => builds === true);
   return { phases: lacksBuild ? [runInSequence(stages.buildStage), ...phases] : phases, summary: [], outcomes: [] };
+}
+
+/** Lets the files that run side by side use this many cores. */
+export function limitCores(plan: TestPlan, cores: number): TestPlan {
+  const phases = plan.phases.map((lanes) => lanes.map((lane) => (lane.cores === 0 ? lane : { ...lane, cores })));
+  return { ...plan, phases };
 }

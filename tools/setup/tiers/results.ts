@@ -16,6 +16,8 @@ export interface StageResult {
   /** The test file, or the name of a stage without one. */
   readonly id: string;
   readonly seconds: number;
+  /** Null if this machine cannot measure it. */
+  readonly cpuSeconds: number | null;
   readonly outcome: TestOutcome;
   /** Only Vitest reports its tests. */
   readonly tests: readonly FinishedTest[];

@@ -1,6 +1,7 @@
 import { downloadForLab } from "../isolation/download";
 import { needsLab } from "./catalogue";
 import { listProjectFiles } from "./changes";
+import { hasSpareProcessorTime } from "./processor";
 import {
   computeFingerprint,
   findReusableResult,
@@ -10,7 +11,7 @@ import {
   type StageResult,
 } from "./results";
 import { runStage } from "./run-stage";
-import { fitStage, listStages, type TestLane, type TestPhase } from "./schedule";
+import { fitStage, hasRoomFor, listStages, type TestLane, type TestPhase } from "./schedule";
 import { getStageId, type TestStage } from "./stages";
 
 interface RunOptions {
@@ -36,7 +37,6 @@ export async function runPhases(phases: readonly TestPhase[], options: RunOption
   const notes: string[] = [];
 
   async function runOrReuse(planned: TestStage): Promise<void> {
-    await builds.get(planned);
     waiting.delete(planned);
     const stage = fitStage(planned, [...waiting], options.getRemainingSeconds());
     const dropped = (planned.tests?.length ?? 0) - (stage?.tests?.length ?? 0);
@@ -52,12 +52,19 @@ export async function runPhases(phases: readonly TestPhase[], options: RunOption
     saveResult({ ...result, fingerprint });
   }
 
-  async function runLane({ width, stages }: TestLane): Promise<void> {
-    const queue = [...stages];
-    const work = async (): Promise<void> => {
-      for (let stage = queue.shift(); stage !== undefined; stage = queue.shift()) await runOrReuse(stage);
-    };
-    await Promise.all(Array.from({ length: width }, work));
+  async function runLane({ cores, stages }: TestLane): Promise<void> {
+    const running = new Map<TestStage, Promise<unknown>>();
+    for (const stage of stages) {
+      await builds.get(stage);
+      while (!hasRoomFor(stage, [...running.keys()], cores)) await Promise.race(running.values());
+      // A cluster needs far more than its average while it starts, so the next file waits for an idle moment.
+      while (running.size > 0 && !(await hasSpareProcessorTime()));
+      running.set(
+        stage,
+        runOrReuse(stage).then(() => running.delete(stage)),
+      );
+    }
+    await Promise.all(running.values());
   }
 
   for (const lanes of phases) await Promise.all(lanes.map(runLane));

@@ -1,67 +1,72 @@
 // The order in which stages run, and what gives way when time is short.
-import { needsLab } from "./catalogue";
+import { availableParallelism } from "node:os";
 import { sumSeconds } from "./durations";
 import { getStageId, type TestStage } from "./stages";
 
-/** A queue of stages, of which `width` run at a time. */
+/** A queue of stages, which run side by side as far as they fit into `cores`. With no cores, they run one at a time. */
 export interface TestLane {
-  readonly width: number;
+  readonly cores: number;
   readonly stages: readonly TestStage[];
 }
 
 /** Lanes that run side by side. Phases run one after another. */
 export type TestPhase = readonly TestLane[];
 
-const concurrentLabs = 2;
+/** A file's use of the processor is an average. The rest is for its bursts, such as the start of a cluster. */
+export const plannedCores = availableParallelism() * 0.9;
+/** A file that only waits still takes memory. */
+const minFileCores = 0.15;
 /** These files keep every processor busy. Beside them, a lab's clusters would time out and fail over. */
-const exclusiveFiles: readonly string[] = [
-  "test/integration/ssh/connection-limits.test.ts",
-  "test/live/patch/hadoop.test.ts",
-];
+const exclusiveFiles: readonly string[] = ["test/integration/ssh/connection-limits.test.ts"];
 
 export function runInSequence(...stages: readonly TestStage[]): TestPhase {
-  return [{ width: 1, stages }];
+  return [{ cores: 0, stages }];
 }
 
 export function listStages(phases: readonly TestPhase[]): readonly TestStage[] {
   return phases.flat().flatMap(({ stages }) => stages);
 }
 
-function estimateStageSeconds(stage: TestStage | undefined): number {
-  return sumSeconds(stage?.tests ?? []);
+function estimateStageSeconds({ tests = [] }: TestStage): number {
+  return sumSeconds(tests);
 }
 
-/**
- * Lightweight clusters mostly wait on timers, so the server and app suites run beside them, one file at a time because
- * they share this machine's accounts and lease files. The longest labs start first, so that none runs alone at the end.
- */
-export function arrangeFiles(files: readonly TestStage[]): readonly TestPhase[] {
+function getStageCores({ tests }: TestStage): number {
+  return Math.max(minFileCores, tests?.[0]?.cores ?? 1);
+}
+
+/** The longest files start first, so that none runs alone at the end. */
+export function arrangeFiles(files: readonly TestStage[], cores = plannedCores): readonly TestPhase[] {
   const exclusive = files.filter((stage) => exclusiveFiles.includes(getStageId(stage)));
-  const shared = files.filter((stage) => !exclusive.includes(stage));
-  const labs = shared
-    .filter(({ tests = [] }) => tests.some(needsLab))
+  const shared = files
+    .filter((stage) => !exclusive.includes(stage))
     .toSorted((one, other) => estimateStageSeconds(other) - estimateStageSeconds(one));
-  return [
-    [
-      { width: 1, stages: shared.filter((stage) => !labs.includes(stage)) },
-      { width: concurrentLabs, stages: labs.filter(({ name }) => name !== "heavy-lab") },
-    ],
-    [{ width: concurrentLabs, stages: labs.filter(({ name }) => name === "heavy-lab") }],
-    runInSequence(...exclusive),
-  ];
+  return [[{ cores, stages: shared }], runInSequence(...exclusive)];
+}
+
+/** A stage starts if at least half of what it needs is free, so that a lane uses its cores on average. */
+export function hasRoomFor(stage: TestStage, running: readonly TestStage[], cores: number): boolean {
+  const used = running.reduce((sum, one) => sum + getStageCores(one), 0);
+  return running.length === 0 || used + getStageCores(stage) / 2 <= cores;
 }
 
 export function estimateRunSeconds(phases: readonly TestPhase[]): number {
   return phases.reduce((sum, lanes) => sum + Math.max(...lanes.map(estimateLaneSeconds)), 0);
 }
 
-function estimateLaneSeconds({ width, stages }: TestLane): number {
-  const ends = Array.from({ length: width }, () => 0);
+function estimateLaneSeconds({ cores, stages }: TestLane): number {
+  let now = 0;
+  let running: readonly { readonly stage: TestStage; readonly endsAt: number }[] = [];
+  const listRunning = (): readonly TestStage[] => running.map(({ stage }) => stage);
+  const isStillRunning = ({ endsAt }: { readonly endsAt: number }): boolean => endsAt > now;
   for (const stage of stages) {
-    const earliest = Math.min(...ends);
-    ends[ends.indexOf(earliest)] = earliest + estimateStageSeconds(stage);
+    while (!hasRoomFor(stage, listRunning(), cores)) {
+      now = Math.min(...running.map(({ endsAt }) => endsAt));
+      running = running.filter(isStillRunning);
+    }
+    running = [...running, { stage, endsAt: now + estimateStageSeconds(stage) }];
   }
-  return Math.max(...ends);
+  return Math.max(now, ...running.map(({ endsAt }) => endsAt));
 }
 
 /**

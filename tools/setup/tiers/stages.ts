@@ -68,7 +68,11 @@ export const unitStage: TestStage = { ...defineUnitStage("unit", []), environmen
 
 export const exhaustiveStage = defineUnitStage("exhaustive", exhaustiveFiles);
 
-export const longUnitStage: TestStage = { ...unitStage, environment: { EVENKEEL_LONG_RUNS: "true" } };
+export const longUnitStage: TestStage = {
+  ...unitStage,
+  name: "long-runs",
+  environment: { EVENKEEL_LONG_RUNS: "true" },
+};
 
 export const endToEndStage: TestStage = {
   name: "main-job",
@@ -95,7 +99,7 @@ export const recordedDemoStage: TestStage = {
   countsTests: true,
 };
 
-/** The command line and the core in Node for Windows. Only `npm run test:all` has this stage, because Wine needs 1.5 GB. */
+/** The command line and the core in Node for Windows. Only `npm run test:matrix` has this stage, because Wine needs 1.5 GB. */
 export const windowsStage: TestStage = {
   name: "windows",
   command: ["vitest", "run", "--project", "under Wine"],
@@ -123,11 +127,12 @@ export function defineFileStages(
         command: ["playwright", "test", file, "--output", `test-results/${basename(file, ".spec.ts")}`],
         environment: { EVENKEEL_LAB_LOGS: getLogDirectory(file) },
       };
-    const project = suite === "servers" ? "on real servers" : "live on the lab";
+    const project = suite === "servers" ? "on real servers*" : "live on the lab";
     const pattern = `^(${tests.map(({ fullName }) => escapePattern(fullName)).join("|")})$`;
+    // A lab file may also have scenarios that only record a case, so its tests are always named.
     return {
       ...common,
-      command: ["vitest", "run", "--project", project, file, ...(tests.length < inFile.length ? ["-t", pattern] : [])],
+      command: ["vitest", "run", "--project", project, file, ...(file.startsWith("test/live/") ? ["-t", pattern] : [])],
     };
   });
 }
