@@ -196,3 +196,29 @@ it.skipIf(getRedisServerPath() === null)(
     expect(readCluster().takenAt).toBeGreaterThan(takenAt);
   },
 );
+
+it("says what to do if the address space is too small for the SSH library, and that advice works", () => {
+  const list = join(directory, "hosts.csv");
+  writeFileSync(list, "name,address\ndb1,192.0.2.11\n");
+  const args = ["out/main/cli.cjs", "import", list, "--accept", "--data", join(directory, "limited")];
+  const runLimited = (NODE_OPTIONS) =>
+    spawnSync("sh", ["-c", 'ulimit -v 8000000 && exec "$@"', "sh", process.execPath, ...args], {
+      encoding: "utf8",
+      env: { ...process.env, NODE_OPTIONS },
+    });
+  const { status, stdout, stderr } = runLimited("");
+  expect([status, stdout]).toEqual([3, expect.stringContaining("ulimit -v")]);
+  expect(stderr).not.toMatch(/^\s+at /m);
+  expect(runLimited(/NODE_OPTIONS=(\S+)\./.exec(stdout)[1])).toMatchObject({ status: 0 });
+});
+
+it("ends mcp with an error after a request that is too large, and without one at the end of its input", () => {
+  const serve = (input) =>
+    spawnSync(process.execPath, ["out/main/cli.cjs", "mcp", "--data", directory], { input, encoding: "utf8" });
+  expect(serve("x".repeat(11 * 2 ** 20))).toMatchObject({
+    status: 3,
+    stdout: "",
+    stderr: expect.stringContaining("10 MiB"),
+  });
+  expect(serve('{"jsonrpc":"2.0","id":1,"method":"ping"}\n')).toMatchObject({ status: 0, stderr: "" });
+});

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,6 +27,9 @@ test.beforeAll(async () => {
   };
   writeFileSync(join(directory, "inventory.json"), JSON.stringify([cluster]));
   writeFileSync(join(directory, "ssh_config"), "");
+  writeFileSync(join(directory, "url"), "http://127.0.0.1:1/");
+  const channel = ["alerts", "add", "ops", "webhook", "--url", `file:${directory}/url`, "--cluster", "registry"];
+  execFileSync(process.execPath, ["out/main/cli.cjs", ...channel, "--data", directory]);
   launched = await launchApp(directory, join(directory, "ssh_config"));
 });
 test.afterAll(async () => {
@@ -90,4 +94,19 @@ test("a cluster can be renamed, and is removed only after its name is typed", as
   await page.getByRole("button", { name: "Remove from Evenkeel" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect.poll(kept).toEqual([]);
+});
+
+test("an alert channel whose only cluster was removed says that it covers none", async () => {
+  const { page } = launched;
+  await page.getByRole("button", { name: /^Search/ }).click();
+  await page.getByRole("dialog").getByRole("textbox").fill("webhook");
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: /^Alerts/ })
+    .click();
+  const channel = page.getByRole("group", { name: "ops" });
+  await expect(channel).toContainText("Covers no cluster");
+  await seen("14-channel-without-cluster");
+  await channel.getByRole("button", { name: "Edit" }).click();
+  await expect(page.getByRole("dialog")).toContainText("A removed cluster");
 });

@@ -73,14 +73,14 @@ test("a click on a server's bar names its largest table and the session that blo
   await expect(page.getByRole("main")).not.toContainText("private text");
   await lab.psql("keel-1", `SELECT pg_cancel_backend(${pid})`);
   await Promise.all([holder, waiter]);
-  expect.soft(await runCli("load", "demo", "keel-1")).toMatch(/public\.orders +[\d.]+ MiB/);
-  const { source, period } = JSON.parse(await runCli("load", "demo", "keel-1", "--since", "3h", "--json"));
+  expect.soft(await runCli("activity", "demo", "keel-1")).toMatch(/public\.orders +[\d.]+ MiB/);
+  const { source, period } = JSON.parse(await runCli("activity", "demo", "keel-1", "--since", "3h", "--json"));
   expect([source.member, period.waits.lock > 0]).toEqual(["keel-1", true]);
   const shapes = page.getByRole("switch", { name: /^Read normalized queries/ });
   await expect(shapes).toBeChecked();
   await shapes.press("Space");
   await expect(shapes).not.toBeChecked();
-  expect(await runCli("load", "demo")).toContain("evenkeel shapes set demo on");
+  expect(await runCli("activity", "demo")).toContain("evenkeel shapes set demo on");
   expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
@@ -156,7 +156,7 @@ test("the incident has a page with notes, exports alone, and is the same on the 
   await expect(page.getByLabel("New note")).toHaveValue("");
   await saveScreenshot(page, "43-notes");
   for (const [format, expected] of [
-    ["HTML", "The &#60;b&#62;RAID"],
+    ["HTML", "The &lt;b&gt;RAID"],
     ["Markdown", "approved: Fail over to keel-2"],
     ["PDF", "%PDF-"],
   ] as const) {

@@ -418,7 +418,7 @@ test("hostile text from a host is shown as plain text in the window and in the r
   await exportReportAs(page, "HTML");
   await expect.poll(() => existsSync(path)).toBe(true);
   const report = readFileSync(path, "utf8");
-  expect(report).toContain("&#60;img src=x onerror=");
+  expect(report).toContain("&lt;img src=x onerror=");
   expect(report).not.toMatch(/<img|<script/);
   expect(raw.filter((one) => report.includes(one))).toEqual([]);
 });

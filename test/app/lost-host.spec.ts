@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { drillTargets } from "../../tools/drill/targets";
 import { buildMysqlCommand } from "../../tools/lab/clusters/mysql-host";
@@ -22,7 +22,8 @@ const subjects = [
   {
     recipe: "postgresql",
     ...postgresql,
-    countScript: "{ /usr/lib/postgresql/15/bin/pg_waldump 0* 2>&1 || true; } | grep -c COMMIT",
+    countScript:
+      "for file in pg_wal/0*; do /usr/lib/postgresql/15/bin/pg_waldump $file 2>&1 || true; done | grep -c COMMIT",
   },
   {
     recipe: "mariadb",
@@ -146,7 +147,10 @@ async function saveLostCommits(
   await expect(page.getByRole("button", { name: `${title}…` })).toBeHidden(patient);
   await saveScreenshot(page, `lost-host-saved-${leader}`);
   expect((await lab.run(leader, `stat -c %a ${path}`)).trim()).toBe("600");
-  return { path, count: Number(await lab.run(leader, `cd "$(mktemp -d)" && tar -xzf ${path} && ${countScript}`)) };
+  return {
+    path,
+    count: Number(await lab.run(leader, `cd "$(dirname ${path})" && tar -xzf ${path} && ${countScript}`)),
+  };
 }
 
 async function exportIncident({ app, page }: LaunchedApp): Promise<string> {
@@ -262,7 +266,12 @@ async function followButtons(
   const pdf = await exportIncident(launched);
   await saveScreenshot(page, `${name}-7-incident`);
   expect.soft(pdf).toContain(`Resolved. ${leader} went down;`);
-  if (saved !== null) expect.soft(pdf.replaceAll(/[ -]/g, "")).toContain(saved.path.replaceAll("-", ""));
+  if (saved !== null) {
+    // Redis writes another snapshot before it rejoins. The files of the other engines have not changed since.
+    const archives = (await lab.run(leader, `ls -t ${dirname(dirname(saved.path))}/*/${basename(saved.path)}`)).trim();
+    expect(archives.split("\n").slice(isRedis ? 1 : 0)).toEqual([saved.path]);
+    expect.soft(pdf.replaceAll(/[ -]/g, "")).toContain(archives.split("\n")[0].replaceAll("-", ""));
+  }
   const claims = new Set(
     pdf.match(/Nothing was lost|(?:At least )?\d+ \w+ (?:was|were) lost|not known whether \w+ \w+ lost/g),
   );
@@ -277,8 +286,9 @@ test.afterEach(async () => {
   expect(failures).toEqual([]);
 });
 
+// Each engine counts its lost writes in its own way. The account of a failover without a loss is the same for all.
 for (const subject of subjects)
-  for (const losesWrites of [true, false])
+  for (const losesWrites of subject === subjects[0] ? [true, false] : [true])
     test(`${subject.recipe}: the recommended buttons lead from a power cut to a healthy cluster and a PDF that counts ${losesWrites ? "the lost writes" : "no loss"}`, async () => {
       const skipReason = checkLabRequirements(subject.recipe) ?? lacksPdfReader;
       test.skip(skipReason !== null, skipReason ?? "");

@@ -1,16 +1,11 @@
-// Runs a first-time user's complete workflow in the real window, against the common ways of installing PostgreSQL.
+// Runs a first-time user's complete workflow in the real window.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { runRecoveryInUi } from "../../tools/demo/walkthrough";
-import {
-  installDebian,
-  installInDocker,
-  killServer,
-  type PostgresqlInstallation,
-} from "../live/installations/postgresql-site";
-import { startSite, siteSkipReason, type Site } from "../live/installations/site";
+import { installDebian, killServer } from "../live/installations/postgresql-site";
+import { startSite, siteSkipReason } from "../live/installations/site";
 import { exportReportAs } from "../../tools/demo/navigation";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot } from "./launch";
@@ -20,78 +15,62 @@ import { findServers } from "./reading";
 const patient = { timeout: 120_000 };
 const sudoPassword = "correct horse";
 
-const setups = [
-  {
-    name: "debian",
-    title: "stock Debian PostgreSQL with an account whose sudo asks for a password",
-    install: installDebian,
-    kill: (cluster: PostgresqlInstallation) => killServer(cluster, cluster.site.hosts[0]),
-  },
-  {
-    name: "docker",
-    title: "PostgreSQL in Docker containers",
-    install: (site: Site) => installInDocker(site),
-    kill: ({ site }: PostgresqlInstallation) => site.run(site.hosts[0], "docker kill pg"),
-  },
-];
-
-for (const { name, title, install, kill } of setups)
-  test(`${title}: add, kill the primary, fail over, rejoin, export`, async () => {
-    test.skip(siteSkipReason !== null, siteSkipReason ?? "");
-    test.setTimeout(600_000);
-    const site = await startSite();
-    const directory = mkdtempSync(join(tmpdir(), "evenkeel-new-user-"));
+test("stock Debian PostgreSQL with an account whose sudo asks for a password: add, kill the primary, fail over, rejoin, export", async () => {
+  test.skip(siteSkipReason !== null, siteSkipReason ?? "");
+  test.setTimeout(600_000);
+  const site = await startSite();
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-new-user-"));
+  try {
+    const [first, second] = site.hosts;
+    const cluster = await installDebian(site);
+    await site.addLogin("ops", "ALL=(ALL) ALL");
+    await site.runOnAll(`echo 'ops:${sudoPassword}' | chpasswd`);
+    const { app, page } = await launchApp(directory, site.writeSshConfig("nobody"));
+    const capture = (step: string): Promise<void> => saveScreenshot(page, `new-user-${step}`);
     try {
-      const [first, second] = site.hosts;
-      const cluster = await install(site);
-      await site.addLogin("ops", "ALL=(ALL) ALL");
-      await site.runOnAll(`echo 'ops:${sudoPassword}' | chpasswd`);
-      const { app, page } = await launchApp(directory, site.writeSshConfig("nobody"));
-      const capture = (step: string): Promise<void> => saveScreenshot(page, `new-user-${name}-${step}`);
-      try {
-        await answerSudoPrompts(page);
-        await addCluster(page, second.name, capture);
-        if (name === "debian") await declineStartCheck(page);
-        await checkPreflight(page, capture);
+      await answerSudoPrompts(page);
+      await addCluster(page, second.name, capture);
+      await declineStartCheck(page);
+      await checkPreflight(page, capture);
 
-        await expect(findServers(page, "standby")).toHaveCount(2, patient);
-        await capture("4-healthy");
-        await kill(cluster);
-        await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
-        await capture("5-critical");
-        await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
-        const rejoin = `Rejoin ${first.name} as a standby`;
-        await page.getByRole("button", { name: `${rejoin}…` }).click();
-        await expect(page.getByText("Pre-checks")).toBeVisible(patient);
-        await page.getByLabel("Confirmation").pressSequentially("demo");
-        await capture("7-rejoin");
-        await page.getByRole("button", { name: rejoin, exact: true }).click();
-        await expect(page.getByText("Pre-checks")).toBeHidden(patient);
-        await site.run(second, cluster.buildSql("INSERT INTO t VALUES (4711)"));
-        await site.waitFor(first, cluster.buildSql("SELECT n FROM t"), "4711");
-        await expect(page.getByRole("region", { name: "done and verified" }).first()).toBeVisible(patient);
-        await page.getByRole("tab", { name: "Health" }).click();
-        await expect(findServers(page, "standby")).toHaveCount(2, patient);
-        await capture("8-recovered");
+      await expect(findServers(page, "standby")).toHaveCount(2, patient);
+      await capture("4-healthy");
+      await killServer(cluster, first);
+      await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
+      await capture("5-critical");
+      await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
+      const rejoin = `Rejoin ${first.name} as a standby`;
+      await page.getByRole("button", { name: `${rejoin}…` }).click();
+      await expect(page.getByText("Pre-checks")).toBeVisible(patient);
+      await page.getByLabel("Confirmation").pressSequentially("demo");
+      await capture("7-rejoin");
+      await page.getByRole("button", { name: rejoin, exact: true }).click();
+      await expect(page.getByText("Pre-checks")).toBeHidden(patient);
+      await site.run(second, cluster.buildSql("INSERT INTO t VALUES (4711)"));
+      await site.waitFor(first, cluster.buildSql("SELECT n FROM t"), "4711");
+      await expect(page.getByRole("region", { name: "done and verified" }).first()).toBeVisible(patient);
+      await page.getByRole("tab", { name: "Health" }).click();
+      await expect(findServers(page, "standby")).toHaveCount(2, patient);
+      await capture("8-recovered");
 
-        const path = join(directory, "report.html");
-        await app.evaluate(({ dialog }, filePath) => {
-          dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
-        }, path);
-        await exportReportAs(page, "HTML");
-        await expect(page.getByText(`Saved to ${path}`)).toBeVisible(patient);
-        const report = readFileSync(path, "utf8");
-        for (const text of ["Fail over", "Rejoin as standby"]) expect(report).toContain(text);
-        for (const secret of [sudoPassword, "k33l", "sup3r"]) expect(report).not.toContain(secret);
-      } finally {
-        await capture("last");
-        await app.close();
-      }
+      const path = join(directory, "report.html");
+      await app.evaluate(({ dialog }, filePath) => {
+        dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+      }, path);
+      await exportReportAs(page, "HTML");
+      await expect(page.getByText(`Saved to ${path}`)).toBeVisible(patient);
+      const report = readFileSync(path, "utf8");
+      for (const text of ["Fail over", "Rejoin as standby"]) expect(report).toContain(text);
+      for (const secret of [sudoPassword, "k33l", "sup3r"]) expect(report).not.toContain(secret);
     } finally {
-      await site.close();
-      rmSync(directory, { recursive: true, force: true });
+      await capture("last");
+      await app.close();
     }
-  });
+  } finally {
+    await site.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
 
 async function answerSudoPrompts(page: Page): Promise<void> {
   const prompt = page.getByRole("dialog", { name: /sudo/ });

@@ -8,7 +8,7 @@ import { buildClusterSummary } from "../../main/inventory/summary";
 import { buildReport } from "../../main/report/build-report";
 import { renderHtmlReport } from "../../main/report/html";
 import { buildIncidentDetails } from "../../main/incidents/details";
-import { renderIncidentHtml } from "../../main/incidents/export";
+import { renderIncidentHtml } from "../../main/incidents/html";
 import { findIncidentRecord, groupIncidents } from "../../main/incidents/group";
 import { TranslatorContext, createTranslator } from "../../renderer/i18n/translator";
 import { BackupsPage } from "../../renderer/views/backups/backups-page";

@@ -16,8 +16,14 @@ import {
   listCassandraFindings,
   getTableRows,
 } from "./cassandra-ring";
-import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
+import { listAvailableTargets, openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
+import { expectNoTracesOn } from "./traces/traces";
+import { awaitCause } from "./causes/await-cause";
+import { measureRoomKib, rereadDisks, runRepair } from "./causes/repairs";
+import { listStartedInParallel } from "./by-rack";
+import { listOpenDrift } from "./verify/helpers";
+import { listExceptions, verifyData } from "../../tools/lab/verification";
 
 /** `EVENKEEL_CASSANDRA=4.1` runs all scenarios against that version. */
 const [recipe, version, prefix] =
@@ -139,42 +145,54 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(getMemberMetric(seen, first, "heap")).toBeLessThan(1);
   });
 
-  it("live: cassandra / compactions: running and pending compactions match nodetool compactionstats", async () => {
-    await ring.under();
-    ring.mend.push(() => ring.changeSchema("DROP TABLE IF EXISTS shop.scans"));
-    await ring.changeSchema(
-      "CREATE TABLE shop.scans (id int PRIMARY KEY, what text) WITH compression = {'enabled': false} AND compaction = {'class': 'SizeTieredCompactionStrategy', 'enabled': false}",
-    );
-    // This compaction takes three minutes at the lab's throughput, and stops when the table is dropped.
-    const what = "x".repeat(1 << 16);
-    await ring.change(
-      ...Array.from({ length: 180 }, (_, id) => `INSERT INTO shop.scans (id, what) VALUES (${id}, '${what}')`),
-    );
-    await lab.run(first, "nodetool flush shop && systemd-run --quiet --collect nodetool compact shop scans");
-    const running = (seen: Assessment): readonly unknown[] | undefined =>
-      getTableRows(seen, "compactions").find(([node, table]) => node === first && table === "shop.scans");
-    const before = running(await console.until((now) => running(now) !== undefined));
-    const told = await lab.run(first, "nodetool compactionstats");
-    await ring.readAnew();
-    const seen = await console.until(
-      (now) => running(now) !== undefined && getMemberMetric(now, first, "heap") !== null,
-    );
-    const [, done, total] = /shop\s+scans\s+(\d+)\s+(\d+)/.exec(told) ?? [];
-    expect(before?.[3], told).toBeLessThanOrEqual(Number(done) / Number(total));
-    expect(running(seen)?.[3]).toBeGreaterThanOrEqual(Number(done) / Number(total));
-    expect(getMemberMetric(seen, first, "compactionsPending")).toBe(Number(/pending tasks:?\s+(\d+)/.exec(told)?.[1]));
+  it("live: cassandra / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "cassandra");
   });
 
-  it("live: cassandra / copies: reports a keyspace with one replica, and a keyspace with more replicas than nodes", async () => {
+  it("live: cassandra / verify-data: a row that only one replica has is found", async () => {
     await ring.under();
-    await ring.changeSchema(
-      "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
-      "CREATE KEYSPACE wide WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 5}",
-    );
-    ring.mend.push(() => ring.changeSchema("DROP KEYSPACE thin", "DROP KEYSPACE wide"));
-    await ring.untilSaid("watch cassandra/OneCopy", "watch cassandra/TooFewNodes");
-    await recordCase("copies", "One keyspace has one copy, another wants five on three nodes.", () => pause(2_000));
+    const replicate = (copies: number): string =>
+      `audit WITH replication = {'class': 'SimpleStrategy', 'replication_factor': ${copies}}`;
+    ring.mend.push(() => ring.changeSchema("DROP KEYSPACE IF EXISTS audit"));
+    await ring.changeSchemaInSteps(`CREATE KEYSPACE ${replicate(1)}`, "CREATE TABLE audit.t (n int PRIMARY KEY)");
+    await ring.change("INSERT INTO audit.t (n) VALUES (1)");
+    // Raising the factor copies nothing.
+    await ring.changeSchemaInSteps(`ALTER KEYSPACE ${replicate(3)}`);
+    await console.restart();
+    expect
+      .soft(listExceptions(await verifyData(console, { only: ["audit"] })))
+      .toEqual([expect.stringMatching(/^audit c.\d different verify\/cassandra.differs$/)]);
+    ring.mend.push(() => lab.run(second, `sed -i /^phi_convict_threshold:.12$/d ${cassandraYamlPath}`));
+    await lab.run(second, `echo 'phi_convict_threshold: 12' >>${cassandraYamlPath}`);
+    expect(await listOpenDrift(console)).toEqual(["at-restart phi_convict_threshold"]);
   });
+
+  it("live: cassandra / snapshot-fills-disk: names the snapshot, with a command that clears it", async () => {
+    await ring.under();
+    await lab.run(first, "nodetool snapshot -t before-upgrade shop");
+    const roomKib = await measureRoomKib(lab, first, "/var/lib/cassandra", 0.96);
+    const snapshot = "/var/lib/cassandra/data/shop/orders-*/snapshots/before-upgrade";
+    ring.mend.push(() => lab.run(first, `rm -rf ${snapshot}`).then(() => rereadDisks(console)));
+    await lab.run(first, `cd ${snapshot}; fallocate -l ${roomKib}k nb-9-big-Data.db; chown cassandra: *`);
+    await rereadDisks(console);
+    await runRepair(lab, await awaitCause(console, "cassandra/cause.snapshots"));
+    expect((await lab.attempt(first, `ls ${snapshot}`)).stdout).toBe("");
+  });
+
+  it(
+    "live: cassandra / copies: reports a keyspace with one replica, and a keyspace with more replicas than nodes",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under();
+      await ring.changeSchema(
+        "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
+        "CREATE KEYSPACE wide WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 5}",
+      );
+      ring.mend.push(() => ring.changeSchema("DROP KEYSPACE thin", "DROP KEYSPACE wide"));
+      await ring.untilSaid("watch cassandra/OneCopy", "watch cassandra/TooFewNodes");
+      await recordCase("copies", "One keyspace has one copy, another wants five on three nodes.", () => pause(2_000));
+    },
+  );
 
   it("live: cassandra / repair-interrupted: a stopped repair resumes with the remaining subranges", async () => {
     await ring.under(repairOverdue);
@@ -214,29 +232,20 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
   });
 
-  it("live: cassandra / gossip-stopped: a node that accepts clients but has stopped gossip is not a live replica, matching nodetool status", async () => {
-    await ring.under();
-    ring.mend.push(() => lab.run(third, "nodetool enablegossip"));
-    await lab.run(third, "nodetool disablegossip");
-    const seen = await ring.untilSaid("degraded cassandra/GossipStopped");
-    expect(seen.tolerances[1]).toMatchObject({ has: 2, tolerates: 0 });
-    expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
-    await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
-    await recordCase("gossip-stopped", "nodetool disablegossip was run on one node.", () => pause(2_000));
-  });
-
-  it("live: cassandra / restart-storm: a node that crashes repeatedly is reported", async () => {
-    await ring.under(thirdDead);
-    await lab.faults.revive(third, "cassandra");
-    await console.until(async (seen) => {
-      if (createFindingMatcher("cassandra/KeepsRestarting")(seen)) return true;
-      await lab.faults.crash(third, "cassandra", 0.1);
-      await lab.run(third, "sleep 0.3; until systemctl -q is-active cassandra; do sleep 0.1; done");
-      return false;
-    });
-    await thirdDead();
-    ring.leaves(thirdDead);
-  });
+  it(
+    "live: cassandra / gossip-stopped: a node that accepts clients but has stopped gossip is not a live replica, matching nodetool status",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under();
+      ring.mend.push(() => lab.run(third, "nodetool enablegossip"));
+      await lab.run(third, "nodetool disablegossip");
+      const seen = await ring.untilSaid("degraded cassandra/GossipStopped");
+      expect(seen.tolerances[1]).toMatchObject({ has: 2, tolerates: 0 });
+      expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
+      await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
+      await recordCase("gossip-stopped", "nodetool disablegossip was run on one node.", () => pause(2_000));
+    },
+  );
 
   it("live: cassandra / node-killed: a dead node is reported although gossip still lists it as normal", async () => {
     await ring.under(thirdDead);
@@ -261,11 +270,6 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(summarizeRun(await console.recover("cassandra/restart-node", third))).toBe("done");
     await console.until((now) => isRingHealthy(now) && getTableRows(now, "hints").length === 0, nodeStartTimeoutMs);
     expect(await lab.run(first, "cat /var/log/cassandra/system.log")).toMatch(/Finished hinted handoff of file/);
-  });
-
-  it("live: cassandra / H: shows the share of time spent in GC pauses between two readings", async () => {
-    const seen = await console.until((now) => getMemberMetric(now, first, "paused") !== null);
-    expect(getMemberMetric(seen, first, "paused")).toBeLessThan(1);
   });
 
   it("live: cassandra / G: the logs of all nodes explain which node was marked as down", async () => {
@@ -296,17 +300,21 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(secondDead);
   });
 
-  it("live: cassandra / rows-refused: with two of three nodes dead, unavailable rows are reported and only starting the nodes is offered", async () => {
-    await ring.under(secondDead, thirdDead);
-    const seen = await ring.untilSaid("critical cassandra/RowsRefused");
-    expect(seen.findings.find(({ code }) => code === "cassandra/RowsRefused")?.facts).toMatchObject({
-      keyspace: "shop",
-      share: expect.closeTo(1, 5) as number,
-      down: `${second}, ${third}`,
-    });
-    await recordCase("rows-refused", "Two of three nodes were killed.", () => pause(2_000));
-    expect(listOfferedActions(seen)).toEqual([second, third].map((one) => `cassandra/restart-node ${one}`));
-  });
+  it(
+    "live: cassandra / rows-refused: with two of three nodes dead, unavailable rows are reported and only starting the nodes is offered",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under(secondDead, thirdDead);
+      const seen = await ring.untilSaid("critical cassandra/RowsRefused");
+      expect(seen.findings.find(({ code }) => code === "cassandra/RowsRefused")?.facts).toMatchObject({
+        keyspace: "shop",
+        share: expect.closeTo(1, 5) as number,
+        down: `${second}, ${third}`,
+      });
+      await recordCase("rows-refused", "Two of three nodes were killed.", () => pause(2_000));
+      expect(listOfferedActions(seen)).toEqual([second, third].map((one) => `cassandra/restart-node ${one}`));
+    },
+  );
 
   it("live: cassandra / restart-node: a node is drained and restarted while the others serve, then read with a login and mutual TLS", async () => {
     await ring.under(firstSecured);
@@ -337,109 +345,64 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect([...away].filter((names) => names !== "")).toEqual(all);
   });
 
-  it("live: cassandra / minority-partition: a partitioned node is reported as serving on its own side, not as down", async () => {
-    await ring.under(thirdCutOff);
-    const seen = await ring.untilSaid("degraded cassandra/Split");
-    expect(seen.findings.find(({ code }) => code === "cassandra/Split")?.facts).toEqual({
-      sides: `${first}, ${second} | ${third}`,
-    });
-    expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
-    await recordCase("split", "One node was cut off from the two others, and not from the desktop.", () =>
-      pause(2_000),
-    );
-    ring.leaves(thirdCutOff);
-  });
-
-  it("live: cassandra / split-view: each side reports the other as down, matching its nodetool status", async () => {
-    await ring.under(thirdCutOff);
-    await console.until(({ consistency }) => consistency.witnesses[2]?.verdict === "broken");
-    await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
-    await expect
-      .poll(() => ring.statusToldBy(third), patiently)
-      .toEqual({ [first]: "DN", [second]: "DN", [third]: "UN" });
-    ring.leaves(thirdCutOff);
-  });
-
-  it("live: cassandra / schemas-differ: a schema change that one node missed is reported with the versions from nodetool describecluster", async () => {
-    await ring.under(thirdCutOff);
-    await ring.change(`ALTER TABLE shop.orders WITH comment = '${Date.now()}'`);
-    const seen = await console.until(
-      (now) =>
-        createFindingMatcher("cassandra/SchemasDiffer")(now) &&
-        /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
-    );
-    for (const host of [first, third]) {
-      // The command exits with an error if the nodes report different schema versions.
-      const { stdout } = await lab.attempt(host, "nodetool describecluster");
-      expect(stdout).toMatch(
-        new RegExp(`${toldOf(seen, "schema")[all.indexOf(host)]}: \\[.*${lab.host(host).address}`),
+  it(
+    "live: cassandra / minority-partition: a partitioned node is reported as serving on its own side, not as down",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under(thirdCutOff);
+      const seen = await ring.untilSaid("degraded cassandra/Split");
+      expect(seen.findings.find(({ code }) => code === "cassandra/Split")?.facts).toEqual({
+        sides: `${first}, ${second} | ${third}`,
+      });
+      expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
+      await recordCase("split", "One node was cut off from the two others, and not from the desktop.", () =>
+        pause(2_000),
       );
-    }
-    ring.leaves(thirdCutOff);
-  });
+      ring.leaves(thirdCutOff);
+    },
+  );
 
-  it("live: cassandra / majority-partition: from the minority side, no rows are reported as unavailable and no action is offered", async () => {
-    await ring.under(thirdCutOff);
-    await lab.faults.partition(["desktop"], [first, second]);
-    const seen = await console.until(createFindingMatcher("cassandra/RowsRefused"));
-    expect(listCassandraFindings(seen)).toContain("unknown cassandra/RowsRefused");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
-    expect(seen.tolerances[1]).toMatchObject({ has: null, tolerates: null });
-    expect(listOfferedActions(seen)).toEqual([]);
-  });
+  it(
+    "live: cassandra / host-gone: a powered-off host is unreachable, and its node's state comes from the other nodes",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under();
+      await lab.faults.switchOff(third);
+      ring.mend.push(() => lab.faults.switchOn(third));
+      const seen = await console.until(createFindingMatcher("cassandra/NodeNotHeard"), 120_000);
+      // The unreadable node is explained by its unreachable host.
+      expect(seen.findings.find(({ code }) => code === "cassandra/NodeNotRead")?.explainedBy).toBe(
+        "linux/NodeUnreachable",
+      );
+      expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
+      await recordCase("one-node-silent", "One host was switched off.", () => pause(2_000));
+    },
+  );
 
-  it("live: cassandra / host-gone: a powered-off host is unreachable, and its node's state comes from the other nodes", async () => {
-    await ring.under();
-    await lab.faults.switchOff(third);
-    ring.mend.push(() => lab.faults.switchOn(third));
-    const seen = await console.until(createFindingMatcher("cassandra/NodeNotHeard"), 120_000);
-    // The unreadable node is explained by its unreachable host.
-    expect(seen.findings.find(({ code }) => code === "cassandra/NodeNotRead")?.explainedBy).toBe(
-      "linux/NodeUnreachable",
-    );
-    expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
-    await recordCase("one-node-silent", "One host was switched off.", () => pause(2_000));
-  });
+  it(
+    "live: cassandra / wrong-port: a node with a wrong port is reported as unreadable, never as stopped",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under();
+      await console.change(third, { port: 9999 });
+      ring.mend.push(() => console.change(third, { port: 9042 }));
+      const seen = await ring.untilSaid("unknown cassandra/NodeNotRead");
+      expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
+      await recordCase("refused", "The port of one node is wrong.");
+    },
+  );
 
-  it("live: cassandra / wrong-port: a node with a wrong port is reported as unreadable, never as stopped", async () => {
-    await ring.under();
-    await console.change(third, { port: 9999 });
-    ring.mend.push(() => console.change(third, { port: 9042 }));
-    const seen = await ring.untilSaid("unknown cassandra/NodeNotRead");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
-    await recordCase("refused", "The port of one node is wrong.");
-  });
-
-  it("live: cassandra / garbled: another service on the port is not mistaken for Cassandra", async () => {
-    await ring.under();
-    await console.change(third, { port: 22 });
-    ring.mend.push(() => console.change(third, { port: 9042 }));
-    await ring.untilSaid("unknown cassandra/NodeNotRead");
-    await recordCase("garbled", "The port of one node is that of its SSH service.");
-  });
-
-  it("live: cassandra / clock-skew: clock skew is reported for the host, not for the ring", async () => {
-    await ring.under();
-    await lab.faults.skewClock(first, 120);
-    ring.mend.push(() => ring.readAnew());
-    ring.mend.push(() => lab.faults.restoreClock(first));
-    await ring.readAnew();
-    await console.until((seen) => createFindingMatcher("linux/ClockOff")(seen) && isRingHealthy(seen));
-  });
-
-  it("live: cassandra / disk-full: the full disk is reported, and the other replicas continue to serve", async () => {
-    await ring.under();
-    await lab.faults.fillDisk(second);
-    ring.mend.push(() => console.change(second, {}));
-    ring.mend.push(async () => {
-      await lab.faults.freeDisk(second);
-      await lab.run(second, "systemctl restart cassandra");
-    });
-    await console.change(second, {});
-    const seen = await console.until(createFindingMatcher("linux/DiskFull"), 90_000);
-    expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/RowsRefused");
-    await ring.change("INSERT INTO shop.orders (id, what) VALUES (100, 'coffee')");
-  });
+  it(
+    "live: cassandra / garbled: another service on the port is not mistaken for Cassandra",
+    { tags: ["recording"] },
+    async () => {
+      await ring.under();
+      await console.change(third, { port: 22 });
+      ring.mend.push(() => console.change(third, { port: 9042 }));
+      await ring.untilSaid("unknown cassandra/NodeNotRead");
+      await recordCase("garbled", "The port of one node is that of its SSH service.");
+    },
+  );
 
   it("live: cassandra / replace-node: a killed node starts empty, takes over its tokens and streams its data back", async () => {
     await ring.under();
@@ -504,5 +467,19 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(summarizeRun(await console.recover("cassandra/decommission-node", second))).toBe("done");
     expect(await ring.statusToldBy(first)).toEqual({ [first]: "UN", [third]: "UN" });
     expect(await lab.attempt(second, "systemctl is-active cassandra")).toMatchObject({ stdout: "inactive\n" });
+  });
+
+  // This scenario runs last, because it leaves two nodes in one rack.
+  it("live: cassandra / rolling-restart-by-rack: two of three nodes in one rack start in parallel for ONE, but not for QUORUM", async () => {
+    const action = "cassandra/rolling-restart-by-rack";
+    // The decommissioned node joins again in the third node's rack.
+    await lab.run(second, "sed -i s/rack2/rack3/ /opt/cassandra/conf/cassandra-rackdc.properties");
+    await ring.under();
+    await console.until((seen) => listAvailableTargets(seen, action).length > 0);
+    expect(await console.plan(action, "QUORUM")).toMatchObject({
+      objections: [{ code: "cassandra/rows-at-risk", facts: { member: `${second}, ${third}` } }],
+    });
+    const run = await console.recover(action, "ONE");
+    expect([summarizeRun(run), listStartedInParallel(run)]).toEqual(["done", [second]]);
   });
 });

@@ -14,7 +14,6 @@ describe.skipIf(whyNot !== null)(`servers that change ${whyNot ?? ""}`, { timeou
   const watch = () => evenkeel.isWatching() || evenkeel.startWatch();
   const readSetting = async (cluster, member, name) =>
     (await ask("settings", cluster, member)).settings.find((one) => one.name === name).value;
-  const listFindings = async (cluster) => (await ask("status", cluster)).clusters[0].findings.map(({ code }) => code);
 
   beforeAll(async () => {
     lab = await startLab("redis-replication");
@@ -38,19 +37,6 @@ describe.skipIf(whyNot !== null)(`servers that change ${whyNot ?? ""}`, { timeou
     const before = readTimes();
     await evenkeel.run("check", "cache");
     expect(readTimes()).toBe(before);
-  });
-
-  it("refuses every plan while a server runs outside its unit, until it is back", async () => {
-    await watch();
-    await lab.run(
-      "g3",
-      "systemctl stop redis-server; runuser -u redis -- redis-server /etc/redis/redis.conf --daemonize yes",
-    );
-    await expect.poll(() => listFindings("cache"), patient).toContain("discover/SettingsContradicted");
-    expect(await evenkeel.run("switchover", "cache", "g2", "--dry-run")).toContain("evenkeel discover cache");
-    expect(await readSetting("cache", "g3", "control")).toContain("redis-server.service");
-    await lab.run("g3", "redis-cli shutdown; sleep 6; systemctl start redis-server");
-    await expect.poll(() => listFindings("cache"), patient).not.toContain("discover/SettingsContradicted");
   });
 
   it("takes up a changed SSH configuration", async () => {

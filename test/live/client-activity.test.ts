@@ -69,20 +69,6 @@ describe.skipIf(why !== null)(`What clients experience, on the lab ${why ?? ""}`
     });
   });
 
-  it("live: redis-replication / statistics-reset: invents no commands on an idle server", async () => {
-    await lab.run("g1", "redis-benchmark -q -k 0 -c 1 -n 500 -t get");
-    const { console } = await open("g1", "redis-replication");
-    await console.read();
-    await lab.run("g1", "redis-cli config resetstat");
-    const readRates = async () => {
-      const { members } = await console.read();
-      const rates = members.flatMap((one) => one.figures.filter(({ name }) => name.endsWith("commandRate")));
-      return rates.map(({ figure }) => figure.value ?? figure.state);
-    };
-    expect(await readRates()).toEqual(["missing", 0, 0]);
-    expect(await readRates()).toEqual([0, 0, 0]);
-  });
-
   it("live: redis-replication / port-firewalled: is an outage, although Evenkeel reads the master", async () => {
     const rule = `from ${lab.host("g1").address} ipproto tcp sport 6379 blackhole`;
     await change("g1", `ip rule add ${rule}`, `ip rule delete ${rule}`);

@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { useSearchSite } from "./elasticsearch/site";
 import { listOpenDrift } from "./verify/helpers";
+import { expectNoTracesOn } from "./traces/traces";
+import { failEveryStep } from "./fail-every-step/harness";
 
 const why = checkLabRequirements("elasticsearch");
 const file = "/etc/elasticsearch/elasticsearch.yml";
@@ -38,6 +40,10 @@ describe.skipIf(why !== null)(`Elasticsearch 7 on the lab ${why ?? ""}`, { timeo
     await site.record("healthy", "No fault, with a writing client; polled twice.");
   });
 
+  it("live: elasticsearch / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(site.lab, "elasticsearch");
+  });
+
   it("live: elasticsearch / move-master: the named node leads, and all three vote again", async () => {
     const successor = await findFollower();
     await site.recover("move-master", successor, "R2");
@@ -45,6 +51,20 @@ describe.skipIf(why !== null)(`Elasticsearch 7 on the lab ${why ?? ""}`, { timeo
     const { metadata } = await site.api("GET", "_cluster/state/metadata");
     expect(metadata.cluster_coordination.last_committed_config).toHaveLength(3);
     await site.expectNothingLost();
+  });
+
+  it("live: elasticsearch / move-master: survives the failure of each step, and leaves no setting behind", async () => {
+    const { lab, console: app, client } = site;
+    // The harness follows Evenkeel's advice between runs, which would hide a setting that a run left behind.
+    async function ended(...args) {
+      const run = await app.ended(...args);
+      await client.waitForWrite();
+      const { metadata } = await site.api("GET", "_cluster/state/metadata");
+      expect.soft(metadata.cluster_coordination.voting_config_exclusions, run.state).toEqual([]);
+      expect.soft(await site.api("GET", "_cluster/settings"), run.state).toEqual({ persistent: {}, transient: {} });
+      return run;
+    }
+    await failEveryStep({ lab, app: { ...app, ended }, client }, { action: "elasticsearch/move-master" });
   });
 
   it("live: elasticsearch / drain-node: keeps other exclusions, and refuses what cannot move", async () => {
@@ -143,20 +163,24 @@ describe.skipIf(why !== null)(`Elasticsearch 7 on the lab ${why ?? ""}`, { timeo
     expect(await site.console.explained()).toContain("elasticsearch/log.promoted");
   });
 
-  it("live: elasticsearch / wrong-port: a node on a wrong port is unread, not stopped", async () => {
-    const member = await findFollower();
-    for (const [name, port] of [
-      ["refused", 2999],
-      ["garbled", 22],
-    ] as const) {
-      await site.console.change(member, { port });
-      expect(await site.waitForFinding("MemberNotRead")).toMatchObject({ member });
-      await site.record(name, `The port of one node was set to ${port}.`);
-    }
-    await site.console.change(member, { port: 9200 });
-  });
+  it(
+    "live: elasticsearch / wrong-port: a node on a wrong port is unread, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      const member = await findFollower();
+      for (const [name, port] of [
+        ["refused", 2999],
+        ["garbled", 22],
+      ] as const) {
+        await site.console.change(member, { port });
+        expect(await site.waitForFinding("MemberNotRead")).toMatchObject({ member });
+        await site.record(name, `The port of one node was set to ${port}.`);
+      }
+      await site.console.change(member, { port: 9200 });
+    },
+  );
 
-  it("live: elasticsearch / cut-off: names the firewall that keeps a node out", async () => {
+  it("live: elasticsearch / cut-off: names the firewall that keeps a node out", { tags: ["recording"] }, async () => {
     const member = await findFollower();
     await site.lab.faults.partition(
       [member],
@@ -171,7 +195,7 @@ describe.skipIf(why !== null)(`Elasticsearch 7 on the lab ${why ?? ""}`, { timeo
     await site.waitUntilHealthy();
   });
 
-  it("live: elasticsearch / leader-hung: replaces a frozen master", async () => {
+  it("live: elasticsearch / leader-hung: replaces a frozen master", { tags: ["recording"] }, async () => {
     const master = await site.findMaster();
     await site.lab.faults.hang(master, "elasticsearch");
     await site.waitForFinding("NodeHung");

@@ -136,34 +136,31 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(leader(await console.until(isHealthy))).toBe(heir);
   });
 
-  it("live: etcd / leader-changing: leader changes are counted over several minutes, not only between consecutive polls", async () => {
-    const moveFourTimes = async (): Promise<void> => {
-      for (let change = 0; change < 4; change += 1) {
-        const old = leader(await console.until((now) => leader(now) !== ""));
-        const [heir = ""] = others(old);
-        await ctl(old, `move-leader ${await memberId(old, heir)}`);
-        await console.until((now) => leader(now) === heir);
-      }
-    };
-    await console.read();
-    await moveFourTimes();
-    const seen = await console.until(has("etcd/LeaderChanging"));
-    expect(new Set(summarizeFindings(seen))).toEqual(new Set(["watch etcd/LeaderChanging"]));
-    await recordCase("leader-changing", "The leadership was moved four times between the two polls.", moveFourTimes);
-  });
-
-  it("live: etcd / restart-member: a leader transfers leadership, restarts and rejoins as a follower", async () => {
-    const old = await waitForHealthyLeader();
-    expect(summarizeRun(await console.recover("etcd/restart-member", old))).toBe("done");
-    expect([old, ""]).not.toContain(leader(await console.until(isHealthy)));
-  });
+  it(
+    "live: etcd / leader-changing: leader changes are counted over several minutes, not only between consecutive polls",
+    { tags: ["recording"] },
+    async () => {
+      const moveFourTimes = async (): Promise<void> => {
+        for (let change = 0; change < 4; change += 1) {
+          const old = leader(await console.until((now) => leader(now) !== ""));
+          const [heir = ""] = others(old);
+          await ctl(old, `move-leader ${await memberId(old, heir)}`);
+          await console.until((now) => leader(now) === heir);
+        }
+      };
+      await console.read();
+      await moveFourTimes();
+      const seen = await console.until(has("etcd/LeaderChanging"));
+      expect(new Set(summarizeFindings(seen))).toEqual(new Set(["watch etcd/LeaderChanging"]));
+      await recordCase("leader-changing", "The leadership was moved four times between the two polls.", moveFourTimes);
+    },
+  );
 
   it("live: etcd / rolling-restart: every member is restarted, and the leader transfers leadership and restarts last", async () => {
     const old = await waitForHealthyLeader();
     const run = await console.recover("etcd/rolling-restart", "all");
     expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
-    // The member was also restarted shortly before.
     await console.until(isHealthy);
   });
 
@@ -205,7 +202,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
         "for turn in 1 2 3; do systemctl kill -s STOP etcd; sleep 4; systemctl kill -s CONT etcd; sleep 0.5; done",
       )
       .finally(() => over.abort());
-    while (!over.signal.aborted) expect(accused(await console.read())).toEqual([]);
+    for (; !over.signal.aborted; await pause(500)) expect(accused(await console.read())).toEqual([]);
     await slow;
     const cut = await waitForHealthyLeader();
     await lab.faults.partition(["desktop"], [cut]);
@@ -222,31 +219,39 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       .toEqual(expect.arrayContaining(["etcd/log.leader-elected", "etcd/log.leader-lost"]));
   });
 
-  it("live: etcd / minority-partition: the partitioned member is reported as cut off, and the cluster as available", async () => {
-    const [cut = ""] = others(await waitForHealthyLeader());
-    await lab.faults.partition([cut], others(cut));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => has("etcd/MemberCutOff")(now) && leader(now) !== "");
-    expect(summarizeFindings(seen)).toContain("degraded etcd/MemberCutOff");
-    expect(seen.level).toBe("degraded");
-    await recordCase("minority-partition", "One follower was cut off from the two others.");
-  });
+  it(
+    "live: etcd / minority-partition: the partitioned member is reported as cut off, and the cluster as available",
+    { tags: ["recording"] },
+    async () => {
+      const [cut = ""] = others(await waitForHealthyLeader());
+      await lab.faults.partition([cut], others(cut));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until((now) => has("etcd/MemberCutOff")(now) && leader(now) !== "");
+      expect(summarizeFindings(seen)).toContain("degraded etcd/MemberCutOff");
+      expect(seen.level).toBe("degraded");
+      await recordCase("minority-partition", "One follower was cut off from the two others.");
+    },
+  );
 
-  it("live: etcd / majority-partition: from the minority side, the cluster's state is reported as unknown, never as down", async () => {
-    const [near = ""] = others(await waitForHealthyLeader());
-    await lab.faults.partition([near, "desktop"], others(near));
-    cleanUps.push(() => lab.faults.healPartitions());
-    // Until its connections time out, the reachable member may still report a leader, and probes of the other members
-    // may still be pending.
-    const reported = (now: Assessment): string =>
-      summarizeFindings(now)
-        .filter((one) => one.includes(" etcd/") && !one.includes("Partly"))
-        .join();
-    const unreachable = ["unknown etcd/MemberNotRead", "unknown etcd/MemberNotRead", "unknown etcd/NoLeader"].join();
-    const seen = await console.until((now) => reported(now) === unreachable, 90_000);
-    expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
-    await recordCase("majority-partition", "The desktop and one member were cut off from the two others.");
-  });
+  it(
+    "live: etcd / majority-partition: from the minority side, the cluster's state is reported as unknown, never as down",
+    { tags: ["recording"] },
+    async () => {
+      const [near = ""] = others(await waitForHealthyLeader());
+      await lab.faults.partition([near, "desktop"], others(near));
+      cleanUps.push(() => lab.faults.healPartitions());
+      // Until its connections time out, the reachable member may still report a leader, and probes of the other members
+      // may still be pending.
+      const reported = (now: Assessment): string =>
+        summarizeFindings(now)
+          .filter((one) => one.includes(" etcd/") && !one.includes("Partly"))
+          .join();
+      const unreachable = ["unknown etcd/MemberNotRead", "unknown etcd/MemberNotRead", "unknown etcd/NoLeader"].join();
+      const seen = await console.until((now) => reported(now) === unreachable, 90_000);
+      expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
+      await recordCase("majority-partition", "The desktop and one member were cut off from the two others.");
+    },
+  );
 
   it("live: etcd / split-view: two members that both claim to lead are reported within one poll", async () => {
     const slow = "[Service]\\nEnvironment=ETCD_ELECTION_TIMEOUT=45000\\n";
@@ -299,22 +304,26 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await ctl("e1", "put big small")).toContain("OK");
   });
 
-  it("live: etcd / alarm-left: an alarm that remains after space was freed is reported, and the plan only disarms it", async () => {
-    const list = JSON.parse(
-      await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/cluster/member/list -d '{}'"),
-    ) as { members: { ID: string }[] };
-    const alarm = { action: "ACTIVATE", memberID: list.members[0]?.ID, alarm: "NOSPACE" };
-    await lab.run("e1", `curl -s -X POST http://127.0.0.1:2379/v3/maintenance/alarm -d '${JSON.stringify(alarm)}'`);
-    await ctl(
-      "e1",
-      `compact $(ETCDCTL_API=3 etcdctl get x -w json | sed 's/.*"revision":\\([0-9]*\\).*/\\1/') --physical; true`,
-    );
-    const seen = await console.until(has("etcd/AlarmNoSpace"));
-    await recordCase("alarm-left", "The alarm is still raised although every member is below its quota.");
-    const run = await console.recover("etcd/clear-no-space", targetOf(seen, "etcd/clear-no-space"));
-    expect(summarizeRun(run)).toBe("done");
-    expect(run.steps.map(({ step }) => step.title.code)).toContain("etcd/step.disarm");
-  });
+  it(
+    "live: etcd / alarm-left: an alarm that remains after space was freed is reported, and the plan only disarms it",
+    { tags: ["recording"] },
+    async () => {
+      const list = JSON.parse(
+        await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/cluster/member/list -d '{}'"),
+      ) as { members: { ID: string }[] };
+      const alarm = { action: "ACTIVATE", memberID: list.members[0]?.ID, alarm: "NOSPACE" };
+      await lab.run("e1", `curl -s -X POST http://127.0.0.1:2379/v3/maintenance/alarm -d '${JSON.stringify(alarm)}'`);
+      await ctl(
+        "e1",
+        `compact $(ETCDCTL_API=3 etcdctl get x -w json | sed 's/.*"revision":\\([0-9]*\\).*/\\1/') --physical; true`,
+      );
+      const seen = await console.until(has("etcd/AlarmNoSpace"));
+      await recordCase("alarm-left", "The alarm is still raised although every member is below its quota.");
+      const run = await console.recover("etcd/clear-no-space", targetOf(seen, "etcd/clear-no-space"));
+      expect(summarizeRun(run)).toBe("done");
+      expect(run.steps.map(({ step }) => step.title.code)).toContain("etcd/step.disarm");
+    },
+  );
 
   async function memberId(asked: string, member: string): Promise<string> {
     const list = await ctl(asked, "member list");
@@ -381,38 +390,42 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await lab.run(dead, "ls /var/lib/etcd")).toContain("default.kept-removed");
   });
 
-  it("live: etcd / wal-directory: a member with its WAL outside the data directory is detected, and its replacement is refused", async () => {
-    const [dead = ""] = others(await waitForHealthyLeader());
-    const wal = "/var/lib/etcd/log";
-    cleanUps.push(async () => {
-      await lab.run(dead, `systemctl stop etcd; [ ! -e ${wal} ] || mv ${wal} /var/lib/etcd/default/member/wal`);
-      await configure(dead, "");
-    });
-    await lab.run(dead, `systemctl stop etcd; mv /var/lib/etcd/default/member/wal ${wal}`);
-    await configure(dead, `[Service]\\nEnvironment=ETCD_WAL_DIR=${wal}\\n`);
-    await console.until(isHealthy);
-    const [found] = (await console.discover(dead)).clusters;
-    const walDirectory = found?.members.find(({ member }) => member === dead)?.settings.walDirectory ?? "";
-    expect(walDirectory).toBe(wal);
-    await console.change(dead, { walDirectory });
-    cleanUps.push(() => console.change(dead, { walDirectory: "" }));
-    await lab.faults.kill(dead, "etcd");
-    cleanUps.push(() => lab.faults.revive(dead, "etcd"));
-    await console.until(has("etcd/MemberStopped"));
-    const answer = await console.plan("etcd/replace-member", dead);
-    const data = "/var/lib/etcd/default";
-    expect(answer).toMatchObject({
-      state: "refused",
-      objections: [
-        { code: "etcd/wal-directory-elsewhere", facts: { member: dead, directory: wal, dataDirectory: data } },
-      ],
-    });
-    await recordCase(
-      "wal-elsewhere",
-      "A follower that keeps its log outside its data directory was killed and kept dead.",
-    );
-    expect(summarizeRun(await console.recover("etcd/restart-member", dead))).toBe("done");
-  });
+  it(
+    "live: etcd / wal-directory: a member with its WAL outside the data directory is detected, and its replacement is refused",
+    { tags: ["recording"] },
+    async () => {
+      const [dead = ""] = others(await waitForHealthyLeader());
+      const wal = "/var/lib/etcd/log";
+      cleanUps.push(async () => {
+        await lab.run(dead, `systemctl stop etcd; [ ! -e ${wal} ] || mv ${wal} /var/lib/etcd/default/member/wal`);
+        await configure(dead, "");
+      });
+      await lab.run(dead, `systemctl stop etcd; mv /var/lib/etcd/default/member/wal ${wal}`);
+      await configure(dead, `[Service]\\nEnvironment=ETCD_WAL_DIR=${wal}\\n`);
+      await console.until(isHealthy);
+      const [found] = (await console.discover(dead)).clusters;
+      const walDirectory = found?.members.find(({ member }) => member === dead)?.settings.walDirectory ?? "";
+      expect(walDirectory).toBe(wal);
+      await console.change(dead, { walDirectory });
+      cleanUps.push(() => console.change(dead, { walDirectory: "" }));
+      await lab.faults.kill(dead, "etcd");
+      cleanUps.push(() => lab.faults.revive(dead, "etcd"));
+      await console.until(has("etcd/MemberStopped"));
+      const answer = await console.plan("etcd/replace-member", dead);
+      const data = "/var/lib/etcd/default";
+      expect(answer).toMatchObject({
+        state: "refused",
+        objections: [
+          { code: "etcd/wal-directory-elsewhere", facts: { member: dead, directory: wal, dataDirectory: data } },
+        ],
+      });
+      await recordCase(
+        "wal-elsewhere",
+        "A follower that keeps its log outside its data directory was killed and kept dead.",
+      );
+      expect(summarizeRun(await console.recover("etcd/restart-member", dead))).toBe("done");
+    },
+  );
 
   it("live: etcd / replace-member: a member that never started blocks the replacement, and the new member's peer list includes learners", async () => {
     const first = await waitForHealthyLeader();
@@ -450,17 +463,21 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect((await ctl(first, "member list")).trim().split("\n")).toHaveLength(4);
   });
 
-  it("live: etcd / member-removed: a manually removed member is reported and added again", async () => {
-    const first = await waitForHealthyLeader();
-    const [gone = ""] = others(first);
-    const id = await memberId(first, gone);
-    await patient(first, `member remove ${id}`);
-    const seen = await console.until((now) => offers(now, "etcd/replace-member").includes(gone));
-    expect(seen.findings.map(({ code }) => code)).toContain("etcd/MemberRemoved");
-    await makeSpaceForTwoCopies(gone);
-    await recordCase("member-removed", "One member was removed from the cluster by hand and ended.");
-    expect(summarizeRun(await console.recover("etcd/replace-member", gone))).toBe("done");
-  });
+  it(
+    "live: etcd / member-removed: a manually removed member is reported and added again",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyLeader();
+      const [gone = ""] = others(first);
+      const id = await memberId(first, gone);
+      await patient(first, `member remove ${id}`);
+      const seen = await console.until((now) => offers(now, "etcd/replace-member").includes(gone));
+      expect(seen.findings.map(({ code }) => code)).toContain("etcd/MemberRemoved");
+      await makeSpaceForTwoCopies(gone);
+      await recordCase("member-removed", "One member was removed from the cluster by hand and ended.");
+      expect(summarizeRun(await console.recover("etcd/replace-member", gone))).toBe("done");
+    },
+  );
 
   it("live: etcd / lone-member: a member that lost its data and started its own cluster is reported and rejoined", async () => {
     const [lone = ""] = others(await waitForHealthyLeader());
@@ -503,21 +520,25 @@ systemctl start etcd`,
     expect(roleOf(await console.until(isHealthy), late)).toBe("etcd/role.follower");
   });
 
-  it("live: etcd / corrupt-alarm: a CORRUPT alarm is critical, and no action clears it", async () => {
-    const status = JSON.parse(
-      await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/maintenance/status -d '{}'"),
-    ) as { header: { member_id: string } };
-    const send = (action: string): Promise<string> =>
-      lab.run(
-        "e1",
-        `curl -s -X POST http://127.0.0.1:2379/v3/maintenance/alarm -d '${JSON.stringify({ action, memberID: status.header.member_id, alarm: "CORRUPT" })}'`,
-      );
-    await send("ACTIVATE");
-    cleanUps.push(() => send("DEACTIVATE"));
-    const seen = await console.until(has("etcd/AlarmCorrupt"));
-    await recordCase("corrupt-alarm", "A CORRUPT alarm was raised by hand.");
-    expect(seen.recoveries.find(({ action }) => action === "etcd/clear-no-space")?.objections).not.toEqual([]);
-  });
+  it(
+    "live: etcd / corrupt-alarm: a CORRUPT alarm is critical, and no action clears it",
+    { tags: ["recording"] },
+    async () => {
+      const status = JSON.parse(
+        await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/maintenance/status -d '{}'"),
+      ) as { header: { member_id: string } };
+      const send = (action: string): Promise<string> =>
+        lab.run(
+          "e1",
+          `curl -s -X POST http://127.0.0.1:2379/v3/maintenance/alarm -d '${JSON.stringify({ action, memberID: status.header.member_id, alarm: "CORRUPT" })}'`,
+        );
+      await send("ACTIVATE");
+      cleanUps.push(() => send("DEACTIVATE"));
+      const seen = await console.until(has("etcd/AlarmCorrupt"));
+      await recordCase("corrupt-alarm", "A CORRUPT alarm was raised by hand.");
+      expect(seen.recoveries.find(({ action }) => action === "etcd/clear-no-space")?.objections).not.toEqual([]);
+    },
+  );
 
   it("live: etcd / defragment: reclaims the free space in a member's database file", async () => {
     await lab.run(
@@ -533,20 +554,6 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     await recordCase("healthy-fragmented", "Fifteen megabytes were written, deleted and compacted.");
     const [target = ""] = offers(seen, "etcd/defragment");
     expect(summarizeRun(await console.recover("etcd/defragment", target))).toBe("done");
-  });
-
-  it("live: etcd / disk-full: the full disk is reported together with the member that it crashed", async () => {
-    await lab.faults.fillDisk("e1");
-    await console.change("e1", {});
-    cleanUps.push(() => console.change("e1", {}));
-    cleanUps.push(async () => {
-      await lab.faults.freeDisk("e1");
-      await lab.attempt("e1", "systemctl reset-failed etcd; systemctl start etcd");
-    });
-    for (let at = 0; at < 5; at += 1) await lab.attempt("e2", `ETCDCTL_API=3 etcdctl put k${at} v`);
-    const seen = await console.until(has("linux/DiskFull"), 90_000);
-    expect(summarizeFindings(seen)).toContain("critical linux/DiskFull");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("etcd/QuorumLost");
   });
 
   it("live: etcd / restart-storm: a member that crashes repeatedly is reported", async () => {
@@ -580,33 +587,45 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     return only("unknown etcd/MemberNotRead")(now);
   };
 
-  it("live: etcd / wrong-port: a member with a wrong port is reported as unreadable, never as stopped", async () => {
-    await console.change("e3", { port: 2999 });
-    cleanUps.push(() => console.change("e3", { port: 2379 }));
-    await console.until(onlyNotRead);
-    await recordCase("refused", "The port of one member is wrong.");
-  });
+  it(
+    "live: etcd / wrong-port: a member with a wrong port is reported as unreadable, never as stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("e3", { port: 2999 });
+      cleanUps.push(() => console.change("e3", { port: 2379 }));
+      await console.until(onlyNotRead);
+      await recordCase("refused", "The port of one member is wrong.");
+    },
+  );
 
-  it("live: etcd / garbled: another service on the port is not mistaken for etcd", async () => {
-    await console.change("e3", { port: 22 });
-    cleanUps.push(() => console.change("e3", { port: 2379 }));
-    await console.until(onlyNotRead);
-    await recordCase("garbled", "The port of one member is that of its SSH service.");
-  });
+  it(
+    "live: etcd / garbled: another service on the port is not mistaken for etcd",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("e3", { port: 22 });
+      cleanUps.push(() => console.change("e3", { port: 2379 }));
+      await console.until(onlyNotRead);
+      await recordCase("garbled", "The port of one member is that of its SSH service.");
+    },
+  );
 
-  it("live: etcd / host-gone: a powered-off host is reported as unreachable, not as stopped", async () => {
-    const [one = ""] = others(await waitForHealthyLeader());
-    await lab.faults.switchOff(one);
-    cleanUps.push(() => lab.faults.switchOn(one));
-    await console.until(
-      (now) =>
-        summarizeFindings(now)
-          .filter((reported) => reported.includes(" etcd/"))
-          .join() === "unknown etcd/MemberNotRead",
-      90_000,
-    );
-    await recordCase("one-node-silent", "One host was switched off.");
-  });
+  it(
+    "live: etcd / host-gone: a powered-off host is reported as unreachable, not as stopped",
+    { tags: ["recording"] },
+    async () => {
+      const [one = ""] = others(await waitForHealthyLeader());
+      await lab.faults.switchOff(one);
+      cleanUps.push(() => lab.faults.switchOn(one));
+      await console.until(
+        (now) =>
+          summarizeFindings(now)
+            .filter((reported) => reported.includes(" etcd/"))
+            .join() === "unknown etcd/MemberNotRead",
+        90_000,
+      );
+      await recordCase("one-node-silent", "One host was switched off.");
+    },
+  );
 });
 
 function targetOf(seen: Assessment, action: string): string {

@@ -7,10 +7,18 @@ import { startPlatform } from "./platform-console";
 const why = checkLabRequirements("flink");
 
 describe.skipIf(why !== null)(`A Flink platform ${why ?? ""}`, { timeout: 590_000 }, () => {
-  it("live: flink / stop-cluster: the next start resumes one job from its checkpoint, and one from its savepoint", async () => {
-    const { lab, console, run, getId } = await startPlatform("flink");
+  it("live: flink / stop-cluster: jobs keep their state through a power cut, and through a stop with a checkpoint or a savepoint", async () => {
+    const { lab, console, run, getId, cutPower } = await startPlatform("flink");
     const clusterId = getId("flink");
     const client = createFlinkClient(lab.run, "f1");
+    const beforeCut = await client.readCount();
+    await client.waitForCheckpoint();
+    await cutPower();
+    expect(await run("start")).toEqual(["zookeeper done", "flink done"]);
+    const afterCut = await client.readCount();
+    expect(afterCut).toMatchObject({ startedAtMs: beforeCut.startedAtMs, mismatches: 0 });
+    expect(afterCut.resumedAt).toBeGreaterThanOrEqual(beforeCut.count);
+
     const jar = getCountingJobPath(flinkVersions.usual);
     // Without a checkpoint, high availability would start this job at zero.
     const never = "execution.checkpointing.interval=9223372036854775807ms";
@@ -32,17 +40,5 @@ describe.skipIf(why !== null)(`A Flink platform ${why ?? ""}`, { timeout: 590_00
     expect(after).toMatchObject(before.map(({ startedAtMs }) => ({ startedAtMs, mismatches: 0 })));
     for (const [at, { resumedAt }] of after.entries())
       expect(resumedAt).toBeGreaterThanOrEqual(before[at]?.count ?? Infinity);
-  });
-
-  it("live: flink / start-cluster: after a power cut, the job resumes with its state", async () => {
-    const { lab, run, cutPower } = await startPlatform("flink");
-    const client = createFlinkClient(lab.run, "f1");
-    const before = await client.readCount();
-    await client.waitForCheckpoint();
-    await cutPower();
-    expect(await run("start")).toEqual(["zookeeper done", "flink done"]);
-    const after = await client.readCount();
-    expect(after).toMatchObject({ startedAtMs: before.startedAtMs, mismatches: 0 });
-    expect(after.resumedAt).toBeGreaterThanOrEqual(before.count);
   });
 });

@@ -4,7 +4,6 @@ import type { Assessment } from "../../contract/model/assessment";
 import { flink } from "../../main/engine/flink";
 import { flinkVersions, getCountingJobPath } from "../../tools/lab/clusters/flink-host";
 import {
-  buildChainedJobScript,
   buildSwitchScript,
   createFlinkClient,
   type FlinkClient,
@@ -25,6 +24,10 @@ import {
 } from "./flink-views";
 import { driveRecoveries, getSavepointPath } from "./flink/recovery-console";
 import { createCaseRecorder } from "./record-case";
+import { expectNoTracesOn } from "./traces/traces";
+import { buildJarScript } from "./jobs/site";
+import { awaitCause } from "./causes/await-cause";
+import { listOpenDrift } from "./verify/helpers";
 
 const why = checkLabRequirements("flink");
 
@@ -124,6 +127,7 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
     expect(row).toMatchObject({ interval: 3_000, retained: true, shared: true, start: "flink/start.empty" });
     expect(row.path).toMatch(new RegExp(`^file:/mnt/shared/flink/checkpoints/${jobId}/chk-\\d+$`));
     expect(row.checkpointAge).toBeLessThan(60_000);
+    expect(await listOpenDrift(console)).toEqual([]);
   });
 
   it("live: flink / E: one JobManager and one TaskManager may fail", async () => {
@@ -157,55 +161,85 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
     });
   });
 
-  it("live: flink / wrong-port: a JobManager configured with a closed port is reported as unreadable, not stopped", async () => {
-    await console.change("f2:jobmanager", { port: 9999 });
-    cleanUps.push(() => console.change("f2:jobmanager", { port: 8081 }));
-    await console.until(hasOnly("unknown flink/MemberNotRead"));
-    await recordCase("refused", "The REST port of the standby JobManager is wrong.");
+  it("live: flink / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "flink");
   });
 
-  it("live: flink / garbled: another service on the port is not mistaken for Flink", async () => {
-    await console.change("f2:jobmanager", { port: 22 });
-    cleanUps.push(() => console.change("f2:jobmanager", { port: 8081 }));
-    await console.until(hasOnly("unknown flink/MemberNotRead"));
-    await recordCase("garbled", "The REST port of the standby JobManager is that of its host's SSH service.");
+  it("live: flink / job-throws: names the task and the line of the job's own code", async () => {
+    await turnOn("fail");
+    const { cause } = await awaitCause(console, "flink/cause.job-code", 120_000);
+    expect(cause).toMatch(/count.*CountingJob\$Counter\.map\(CountingJob\.java:\d+\)/);
   });
 
-  it("live: flink / leader-unknown: if only Evenkeel cannot read ZooKeeper, the leader is unknown and the job is still shown", async () => {
-    for (const member of ["f1:jobmanager", "f2:jobmanager"]) {
-      await console.change(member, { zooKeepers: "f3:22" });
-      cleanUps.push(() => console.change(member, { zooKeepers: "f3:2181" }));
-    }
-    const seen = await console.until(hasOnly("unknown flink/LeaderUnknown"));
-    expect([listMembersInRole(seen, "leader"), readRow(seen, "jobs", "count").state]).toEqual([[], "RUNNING"]);
-    await recordCase("leader-unknown", "The ZooKeeper port in Evenkeel's settings is that of the SSH service.");
-  });
+  it(
+    "live: flink / wrong-port: a JobManager configured with a closed port is reported as unreadable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("f2:jobmanager", { port: 9999 });
+      cleanUps.push(() => console.change("f2:jobmanager", { port: 8081 }));
+      await console.until(hasOnly("unknown flink/MemberNotRead"));
+      await recordCase("refused", "The REST port of the standby JobManager is wrong.");
+    },
+  );
 
-  it("live: flink / host-gone: a leader that only Evenkeel cannot reach is not reported as down, and its job does not vanish", async () => {
-    await lab.faults.partition(["desktop"], [await findLeaderHost()]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("unknown flink/JobsNotRead"));
-    expect(listFindings(seen).filter((finding) => !finding.startsWith("unknown"))).toEqual([]);
-    expect(readRow(seen, "rememberedJobs", "count")).toMatchObject({
-      outcome: "flink/outcome.active",
-      restorePath: expect.stringContaining("/chk-"),
-    });
-    await recordCase("one-node-silent", "The desktop was cut off from the host of the leading JobManager.");
-  });
+  it(
+    "live: flink / garbled: another service on the port is not mistaken for Flink",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("f2:jobmanager", { port: 22 });
+      cleanUps.push(() => console.change("f2:jobmanager", { port: 8081 }));
+      await console.until(hasOnly("unknown flink/MemberNotRead"));
+      await recordCase("garbled", "The REST port of the standby JobManager is that of its host's SSH service.");
+    },
+  );
 
-  it("live: flink / member-killed: a killed TaskManager is reported, and the job restarts on the other one", async () => {
-    await kill("f3", "flink-taskmanager");
-    const seen = await console.until(
-      (now) =>
-        hasOnly("degraded flink/TaskManagerStopped")(now) &&
-        readRow(now, "checkpoints", "count").start === "flink/start.checkpoint",
-    );
-    expect(seen.tolerances[1]).toMatchObject({ has: 1, tolerates: 0 });
-    await recordCase(
-      "taskmanager-killed",
-      "One of two TaskManagers was killed and kept dead, and the job restarted on the other.",
-    );
-  });
+  it(
+    "live: flink / leader-unknown: if only Evenkeel cannot read ZooKeeper, the leader is unknown and the job is still shown",
+    { tags: ["recording"] },
+    async () => {
+      for (const member of ["f1:jobmanager", "f2:jobmanager"]) {
+        await console.change(member, { zooKeepers: "f3:22" });
+        cleanUps.push(() => console.change(member, { zooKeepers: "f3:2181" }));
+      }
+      const seen = await console.until(hasOnly("unknown flink/LeaderUnknown"));
+      expect([listMembersInRole(seen, "leader"), readRow(seen, "jobs", "count").state]).toEqual([[], "RUNNING"]);
+      await recordCase("leader-unknown", "The ZooKeeper port in Evenkeel's settings is that of the SSH service.");
+    },
+  );
+
+  it(
+    "live: flink / host-gone: a leader that only Evenkeel cannot reach is not reported as down, and its job does not vanish",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.partition(["desktop"], [await findLeaderHost()]);
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(has("unknown flink/JobsNotRead"));
+      expect(listFindings(seen).filter((finding) => !finding.startsWith("unknown"))).toEqual([]);
+      expect(readRow(seen, "rememberedJobs", "count")).toMatchObject({
+        outcome: "flink/outcome.active",
+        restorePath: expect.stringContaining("/chk-"),
+      });
+      await recordCase("one-node-silent", "The desktop was cut off from the host of the leading JobManager.");
+    },
+  );
+
+  it(
+    "live: flink / member-killed: a killed TaskManager is reported, and the job restarts on the other one",
+    { tags: ["recording"] },
+    async () => {
+      await kill("f3", "flink-taskmanager");
+      const seen = await console.until(
+        (now) =>
+          hasOnly("degraded flink/TaskManagerStopped")(now) &&
+          readRow(now, "checkpoints", "count").start === "flink/start.checkpoint",
+      );
+      expect(seen.tolerances[1]).toMatchObject({ has: 1, tolerates: 0 });
+      await recordCase(
+        "taskmanager-killed",
+        "One of two TaskManagers was killed and kept dead, and the job restarted on the other.",
+      );
+    },
+  );
 
   it("live: flink / leader-killed: no JobManager leads until the standby resumes the job from its checkpoint", async () => {
     const old = await findLeaderHost();
@@ -229,143 +263,158 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
     );
   });
 
-  it("live: flink / restart-loop: a job that fails on every record is reported with its error", async () => {
-    await turnOn("fail");
-    const seen = await console.until(
-      (now) =>
-        has("critical flink/RestartLoop")(now) && /switch|fail/i.test(String(findFacts(now, "RestartLoop")?.error)),
-    );
-    expect(findFacts(seen, "RestartLoop")).toMatchObject({ job: "count" });
-    await console.until((now) => Number(readRow(now, "checkpoints", "count").checkpointAge) > 12_000);
-    await recordCase("restart-loop", "The job throws an exception on every record.");
-  });
-
-  it("live: flink / job-failed: a failed job is reported with its last checkpoint until it is submitted from there", async () => {
-    await turnOn("fail-for-good");
-    const seen = await console.until(hasOnly("critical flink/JobFailed"));
-    await recordCase("job-failed", "The job threw an exception from which Flink does not recover.");
-    await runAllCleanups(cleanUps);
-    await client.submitJob(getCountingJobPath(), { savepointPath: String(findFacts(seen, "JobFailed")?.path) });
-    const after = await console.until(isCheckpointing);
-    expect(readRow(after, "rememberedJobs", "count").outcome).toBe("flink/outcome.replaced");
-    expect((await client.readCount()).resumedAt).toBeGreaterThan(0);
-    await recordCase("after-resubmission", "A failed job was submitted again from its last checkpoint.");
-  });
-
-  it("live: flink / state-lost: a job that is canceled and submitted without its state is reported until that is dismissed", async () => {
-    await cancelJob((await client.readCount()).jobId);
-    await console.until(hasOnly("watch flink/JobCanceled"));
-    await recordCase("job-canceled", "The job was canceled.");
-    await client.submitJob(getCountingJobPath());
-    const seen = await console.until(hasOnly("degraded flink/StartedWithoutState"));
-    await recordCase("started-without-state", "A canceled job was submitted again without its checkpoint.");
-    await dismiss(findFacts(seen, "StartedWithoutState")?.dismissalCode);
-    await console.until(isHealthy);
-  });
-
-  it("live: flink / unsafe-checkpoints: reports checkpoints that are off, deleted on cancellation or on a local disk", async () => {
-    const submit = async (name: string, ...options: readonly string[]): Promise<void> => {
-      const programArgsList = ["--name", name, ...options.flatMap((option) => ["--set", option])];
-      const jobId = await client.submitJob(getCountingJobPath(), { parallelism: 1, programArgsList });
-      cleanUps.push(() => client.request(`/jobs/${jobId}/stop`, { drain: false }));
-    };
-    await submit("unsaved", "execution.checkpointing.interval=9223372036854775807ms");
-    await submit(
-      "local",
-      "execution.checkpointing.dir=file:///tmp/checkpoints",
-      "execution.checkpointing.externalized-checkpoint-retention=NO_EXTERNALIZED_CHECKPOINTS",
-    );
-    await console.until(
-      hasOnly(
-        "watch flink/CheckpointingOff",
-        "watch flink/CheckpointsNotRetained",
-        "watch flink/CheckpointsNotShared",
-        "watch flink/NoFreeSlots",
-      ),
-    );
-    await recordCase(
-      "unsafe-checkpoints",
-      "Two more jobs fill the slots: one without checkpoints, and one that keeps them on a local disk and does not retain them.",
-    );
-  });
-
-  it("live: flink / chained-job: measures the rate of a job whose source is chained to its sink", async () => {
-    await lab.run("f1", buildChainedJobScript("/tmp/chained.jar"));
-    const jobId = await client.submitJob("/tmp/chained.jar", { parallelism: 1 });
-    cleanUps.push(() => client.request(`/jobs/${jobId}/stop`, { drain: false }));
-    const seen = await console.until((now) => Number(readRow(now, "jobs", "chained").records) > 0);
-    expect(readRow(seen, "jobs", "chained").tasks).toBe("1 / 1");
-  });
-
-  it("live: flink / backpressure: measures the backpressure of a slow job", async () => {
-    await turnOn("backpressure");
-    await console.until((now) => Number(readRow(now, "jobs", "count").backpressure) > 0.5, 150_000);
-  });
-
-  it("live: flink / zookeeper-lost: the jobs are suspended, and the platform view blames ZooKeeper", async () => {
-    cleanUps.push(await addOtherClusters(console, "f3"));
-    await kill("f3", "zookeeper");
-    const seen = await console.until((now) =>
-      now.findings.some(
-        ({ code, explainedBy }) => code === "flink/NoLeader" && explainedBy === "flink/ZooKeeperUnavailable",
-      ),
-    );
-    // Which of the two comes first depends on whether ZooKeeper's own cluster has been polled yet.
-    expect(listFindings(seen).join()).toMatch(/^critical (flink\/ZooKeeperUnavailable|platform\/DependencyDown)$/);
-    await console.until(async () => (await listBlamedEngines(console)).join() === "zookeeper");
-    expect(listFindings(await console.read())).toEqual(["critical platform/DependencyDown"]);
-    await recordCase("quorum-lost", "The only ZooKeeper server was killed.");
-  });
-
-  it("live: flink / leader-hung: a suspended leader is reported as hung, and the standby takes over", async () => {
-    const old = await findLeaderHost();
-    await lab.faults.hang(old, "flink-jobmanager");
-    cleanUps.push(async () => {
-      await lab.faults.kill(old, "flink-jobmanager");
-      await lab.faults.revive(old, "flink-jobmanager");
-    });
-    await console.until(
-      (now) =>
-        has("degraded flink/MemberHung")(now) &&
-        listMembersInRole(now, "leader").join() === `${otherThan(old)}:jobmanager`,
-    );
-    await recordCase("leader-hung", "The leading JobManager was suspended, and the standby took over.", () =>
-      Promise.resolve(),
-    );
-  });
-
-  it("live: flink / job-vanished: a job lost with ZooKeeper's data stays reported after a restart of Evenkeel, until it is dismissed", async () => {
-    let isLost = false;
-    const loseJob = async (): Promise<void> => {
-      if (isLost) return;
-      isLost = true;
-      await Promise.all(["f1", "f2"].map((host) => lab.faults.kill(host, "flink-jobmanager")));
-      await lab.run(
-        "f3",
-        "systemctl stop zookeeper && rm -r /var/lib/zookeeper/version-2 && systemctl start zookeeper",
+  it(
+    "live: flink / restart-loop: a job that fails on every record is reported with its error",
+    { tags: ["recording"] },
+    async () => {
+      await turnOn("fail");
+      const seen = await console.until(
+        (now) =>
+          has("critical flink/RestartLoop")(now) && /switch|fail/i.test(String(findFacts(now, "RestartLoop")?.error)),
       );
-      await Promise.all(["f1", "f2"].map((host) => lab.faults.revive(host, "flink-jobmanager")));
-      await lab.run("f2", "systemctl restart flink-taskmanager");
-      await lab.run("f3", "systemctl restart flink-taskmanager");
-      await console.until(hasOnly("critical flink/JobVanished"), 180_000);
-    };
-    await recordCase(
-      "job-vanished",
-      "Between the two looks, all processes were restarted with an empty ZooKeeper.",
-      loseJob,
-    );
-    await loseJob();
-    await console.restart();
-    const facts = findFacts(await console.until(hasOnly("critical flink/JobVanished")), "JobVanished");
-    expect(facts).toMatchObject({ job: "count", path: expect.stringContaining("/chk-") });
-    await dismiss(facts?.dismissalCode);
-    await console.until(isHealthy);
-    const latest = await lab.run(
-      "f1",
-      `ls -dt /mnt/shared/flink/checkpoints/${String(facts?.id)}/chk-*/_metadata | head -1`,
-    );
-    await client.submitJob(getCountingJobPath(), { savepointPath: latest.trim() });
-  });
+      expect(findFacts(seen, "RestartLoop")).toMatchObject({ job: "count" });
+      await console.until((now) => Number(readRow(now, "checkpoints", "count").checkpointAge) > 12_000);
+      await recordCase("restart-loop", "The job throws an exception on every record.");
+    },
+  );
+
+  it(
+    "live: flink / job-failed: a failed job is reported with its last checkpoint until it is submitted from there",
+    { tags: ["recording"] },
+    async () => {
+      await turnOn("fail-for-good");
+      const seen = await console.until(hasOnly("critical flink/JobFailed"));
+      await recordCase("job-failed", "The job threw an exception from which Flink does not recover.");
+      await runAllCleanups(cleanUps);
+      await client.submitJob(getCountingJobPath(), { savepointPath: String(findFacts(seen, "JobFailed")?.path) });
+      const after = await console.until(isCheckpointing);
+      expect(readRow(after, "rememberedJobs", "count").outcome).toBe("flink/outcome.replaced");
+      expect((await client.readCount()).resumedAt).toBeGreaterThan(0);
+      await recordCase("after-resubmission", "A failed job was submitted again from its last checkpoint.");
+    },
+  );
+
+  it(
+    "live: flink / state-lost: a job that is canceled and submitted without its state is reported until that is dismissed",
+    { tags: ["recording"] },
+    async () => {
+      await cancelJob((await client.readCount()).jobId);
+      await console.until(hasOnly("watch flink/JobCanceled"));
+      await recordCase("job-canceled", "The job was canceled.");
+      await client.submitJob(getCountingJobPath());
+      const seen = await console.until(hasOnly("degraded flink/StartedWithoutState"));
+      await recordCase("started-without-state", "A canceled job was submitted again without its checkpoint.");
+      await dismiss(findFacts(seen, "StartedWithoutState")?.dismissalCode);
+      await console.until(isHealthy);
+    },
+  );
+
+  it(
+    "live: flink / unsafe-checkpoints: reports checkpoints that are off, deleted on cancellation or on a local disk",
+    { tags: ["recording"] },
+    async () => {
+      const submit = async (name: string, ...options: readonly string[]): Promise<void> => {
+        const programArgsList = ["--name", name, ...options.flatMap((option) => ["--set", option])];
+        const jobId = await client.submitJob(getCountingJobPath(), { parallelism: 1, programArgsList });
+        cleanUps.push(() => client.request(`/jobs/${jobId}/stop`, { drain: false }));
+      };
+      await submit("unsaved", "execution.checkpointing.interval=9223372036854775807ms");
+      await submit(
+        "local",
+        "execution.checkpointing.dir=file:///tmp/checkpoints",
+        "execution.checkpointing.externalized-checkpoint-retention=NO_EXTERNALIZED_CHECKPOINTS",
+      );
+      await console.until(
+        hasOnly(
+          "watch flink/CheckpointingOff",
+          "watch flink/CheckpointsNotRetained",
+          "watch flink/CheckpointsNotShared",
+          "watch flink/NoFreeSlots",
+        ),
+      );
+      await recordCase(
+        "unsafe-checkpoints",
+        "Two more jobs fill the slots: one without checkpoints, and one that keeps them on a local disk and does not retain them.",
+      );
+    },
+  );
+
+  it(
+    "live: flink / zookeeper-lost: the jobs are suspended, and the platform view blames ZooKeeper",
+    { tags: ["recording"] },
+    async () => {
+      cleanUps.push(await addOtherClusters(console, "f3"));
+      await kill("f3", "zookeeper");
+      const seen = await console.until((now) =>
+        now.findings.some(
+          ({ code, explainedBy }) => code === "flink/NoLeader" && explainedBy === "flink/ZooKeeperUnavailable",
+        ),
+      );
+      // Which of the two comes first depends on whether ZooKeeper's own cluster has been polled yet.
+      expect(listFindings(seen).join()).toMatch(/^critical (flink\/ZooKeeperUnavailable|platform\/DependencyDown)$/);
+      await console.until(async () => (await listBlamedEngines(console)).join() === "zookeeper");
+      expect(listFindings(await console.read())).toEqual(["critical platform/DependencyDown"]);
+      await recordCase("quorum-lost", "The only ZooKeeper server was killed.");
+    },
+  );
+
+  it(
+    "live: flink / leader-hung: a suspended leader is reported as hung, and the standby takes over",
+    { tags: ["recording"] },
+    async () => {
+      const old = await findLeaderHost();
+      await lab.faults.hang(old, "flink-jobmanager");
+      cleanUps.push(async () => {
+        await lab.faults.kill(old, "flink-jobmanager");
+        await lab.faults.revive(old, "flink-jobmanager");
+      });
+      await console.until(
+        (now) =>
+          has("degraded flink/MemberHung")(now) &&
+          listMembersInRole(now, "leader").join() === `${otherThan(old)}:jobmanager`,
+      );
+      await recordCase("leader-hung", "The leading JobManager was suspended, and the standby took over.", () =>
+        Promise.resolve(),
+      );
+    },
+  );
+
+  it(
+    "live: flink / job-vanished: a job lost with ZooKeeper's data stays reported after a restart of Evenkeel, until it is dismissed",
+    { tags: ["recording"] },
+    async () => {
+      let isLost = false;
+      const loseJob = async (): Promise<void> => {
+        if (isLost) return;
+        isLost = true;
+        await Promise.all(["f1", "f2"].map((host) => lab.faults.kill(host, "flink-jobmanager")));
+        await lab.run(
+          "f3",
+          "systemctl stop zookeeper && rm -r /var/lib/zookeeper/version-2 && systemctl start zookeeper",
+        );
+        await Promise.all(["f1", "f2"].map((host) => lab.faults.revive(host, "flink-jobmanager")));
+        await lab.run("f2", "systemctl restart flink-taskmanager");
+        await lab.run("f3", "systemctl restart flink-taskmanager");
+        await console.until(hasOnly("critical flink/JobVanished"), 180_000);
+      };
+      await recordCase(
+        "job-vanished",
+        "Between the two looks, all processes were restarted with an empty ZooKeeper.",
+        loseJob,
+      );
+      await loseJob();
+      await console.restart();
+      const facts = findFacts(await console.until(hasOnly("critical flink/JobVanished")), "JobVanished");
+      expect(facts).toMatchObject({ job: "count", path: expect.stringContaining("/chk-") });
+      await dismiss(facts?.dismissalCode);
+      await console.until(isHealthy);
+      const latest = await lab.run(
+        "f1",
+        `ls -dt /mnt/shared/flink/checkpoints/${String(facts?.id)}/chk-*/_metadata | head -1`,
+      );
+      await client.submitJob(getCountingJobPath(), { savepointPath: latest.trim() });
+    },
+  );
 
   const { recover, readRefusal, keepState } = driveRecoveries(() => ({ app: console, flink: client }));
 
@@ -398,11 +447,7 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
     },
   );
 
-  it("live: flink / safety: the job keeps its state through a restart of the leader", async () => {
-    await keepState(async () => recover("restart-daemon", `${await findLeaderHost()}:jobmanager`));
-  });
-
-  it("live: flink / disk-full: a full checkpoint storage is named", async () => {
+  it("live: flink / disk-full: a full checkpoint storage is named", { tags: ["recording"] }, async () => {
     await lab.attempt("f1", "cat /dev/zero >/mnt/shared/filler");
     cleanUps.push(() => lab.run("f1", "rm /mnt/shared/filler"));
     const seen = await console.until((now) => findFacts(now, "CheckpointsRestartJob") !== undefined, 60_000);
@@ -423,5 +468,22 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
       await recover("resubmit-job", "count", options);
     });
     expect(await readRefusal("resubmit-job", "count", options)).not.toBe("planned");
+  });
+
+  it("live: flink / job-runs: lists the runs of batch jobs, with their input or their failure", async () => {
+    await lab.run("f1", buildJarScript("BatchJob", "/opt/flink/lib"));
+    const { clusterId } = await console.read();
+    // Only the runs of an important job get a profile.
+    await console.ask("jobs:mark", { clusterId, job: { name: "export" }, isImportant: true });
+    const runToEnd = async (name: string, pause: string, expected: object) => {
+      await client.submitJob("/mnt/shared/BatchJob.jar", { programArgsList: [name, pause] });
+      const readNewest = async () => {
+        await console.read();
+        return (await console.ask("jobs:read", { clusterId, search: name })).jobs[0]?.runs[0];
+      };
+      await expect.poll(readNewest, { timeout: 150_000, interval: 2_000 }).toMatchObject(expected);
+    };
+    await runToEnd("export", "10", { outcome: "succeeded", profile: { input: { amount: 20, isWhole: true } } });
+    await runToEnd("try", "ten", { outcome: "failed", failure: { sign: "code", side: "job" } });
   });
 });

@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { expect, onTestFinished } from "vitest";
-import type { Assessment } from "../../contract/model/assessment";
-import { openLabConsole, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { onTestFinished } from "vitest";
+import { openLabConsole } from "../../tools/lab/console";
 import { findInitProcess } from "../../tools/lab/hosts/host";
 import { startLab, type Lab } from "../../tools/lab/start-lab";
 
@@ -45,22 +44,4 @@ export async function freezeDisk(lab: Lab, name: string): Promise<() => Promise<
     child.stdin.end();
     await exited;
   };
-}
-
-/** Waits for the engine's critical finding, expects a one-shot command to see it too, and returns the member that it names. */
-export async function waitForStall(app: LabConsole, engine: string): Promise<unknown> {
-  const code = `${engine}/WritesStalled`;
-  const { clusterId, findings } = await app.until(
-    (now) => summarizeFindings(now).includes(`critical ${code}`),
-    120_000,
-  );
-  await app.restart();
-  await app.ask("cluster:refresh", { clusterId, takesSamples: true });
-  expect(summarizeFindings(await app.ask("cluster:read", { clusterId }))).toContain(`critical ${code}`);
-  return findings.find((one) => one.code === code)?.facts["member"];
-}
-
-/** Waits until nothing is critical and everything could be read. */
-export function waitForService(app: LabConsole): Promise<Assessment> {
-  return app.until((now) => !summarizeFindings(now).some((one) => /^(critical|unknown) /.test(one)), 120_000);
 }

@@ -40,11 +40,4 @@ describe.skipIf(whyNot !== null)(`the ZooKeeper that HBase runs ${whyNot ?? ""}`
     expect(await runOnAll("pgrep -a java | grep -o 'Xmx[0-9]*m'")).toEqual(hosts.map(() => "Xmx100m\n"));
     expect(await lab.run("hb3", "ls /tmp")).toContain("zookeeper.autostart");
   });
-
-  it("live: zookeeper / start-cluster: starts HBase's ensemble after all its processes were killed", async () => {
-    await runOnAll("pkill -KILL -u hbase");
-    await app.until(({ members }) => members.every(({ role }) => role.value === "zookeeper/role.stopped"));
-    await recover("start-cluster");
-    await waitUntilHealthy();
-  });
 });

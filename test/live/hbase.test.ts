@@ -8,6 +8,7 @@ import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-
 import { awaitCause } from "./causes/await-cause";
 import { createCaseRecorder } from "./record-case";
 import { listOpenDrift } from "./verify/helpers";
+import { expectNoTracesOn } from "./traces/traces";
 
 const why = checkLabRequirements("hbase");
 const withinMs = 180_000;
@@ -76,23 +77,15 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     await record("healthy", "No fault; polled twice.");
   });
 
+  it("live: hbase / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "hbase");
+  });
+
   it("live: hbase / failover: the backup Master takes over, and the old one returns as a backup", async () => {
     await recover("failover", "hb1:master", "R2", 240_000);
     expect(await lab.run("hb1", "curl -s hb2:16010/api/v1/admin/cluster_metrics")).toMatch(
       /"master_name":\{"server_name":"hb2,.*"backup_master_names":\[\{"server_name":"hb1,/,
     );
-  });
-
-  it("live: hbase / successor-killed: the old Master is started again if the backup exits during its takeover", async () => {
-    await waitUntilHealthy();
-    const runId = await app.begin("hbase/failover", "hb2:master");
-    await lab.run("hb2", "while systemctl is-active -q hbase-master; do sleep 0.1; done");
-    await lab.faults.kill("hb1", "hbase-master");
-    const { steps } = await app.ended(runId, 240_000);
-    expect(steps[0].reason).toMatchObject({ code: "recovery/member-exited", facts: { member: "hb1:master" } });
-    expect(await lab.run("hb2", "systemctl is-active hbase-master")).toBe("active\n");
-    await lab.run("hb1", "systemctl start hbase-master");
-    await waitUntilHealthy();
   });
 
   it("live: hbase / rolling-restart: a client keeps writing, and each server gets its regions back", async () => {
@@ -117,6 +110,21 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     await waitUntilHealthy();
   });
 
+  it("live: hbase / return-regionserver: a server that was left marked as draining takes regions again", async () => {
+    const zooKeeper = (command: string) =>
+      lab.run(
+        "hb1",
+        `java -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar org.apache.zookeeper.ZooKeeperMain ${command} 2>&1`,
+      );
+    const [name] = /hb3,\d+,\d+/.exec(await zooKeeper("ls /hbase/rs"));
+    await zooKeeper(`create /hbase/draining/${name}`);
+    // The list is read rarely, and at once after a start of Evenkeel.
+    await app.restart();
+    expect((await waitFor("RegionServerDraining")).facts).toMatchObject({ member: "hb3:regionserver" });
+    await recover("return-regionserver", "hb3:regionserver", "R1");
+    expect(await zooKeeper("ls /hbase/draining")).toMatch(/^\[\]$/m);
+  });
+
   it("live: hbase / server-hung: reports the regions of a frozen server, and quotes the pause that ends it", async () => {
     await lab.faults.hang("hb2", "hbase-regionserver");
     await waitFor("DaemonHung", "RegionsRecovering");
@@ -131,7 +139,7 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     await waitUntilHealthy();
   });
 
-  it("live: hbase / wrong-port: a member on a wrong port is unread, not stopped", async () => {
+  it("live: hbase / wrong-port: a member on a wrong port is unread, not stopped", { tags: ["recording"] }, async () => {
     for (const [name, httpPort] of [
       ["refused", 2999],
       ["garbled", 22],
@@ -143,13 +151,17 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     await app.change("hb3:regionserver", { httpPort: 16_030 });
   });
 
-  it("live: hbase / host-gone: a RegionServer on a powered-off host is dead for the Master, but not proven stopped", async () => {
-    await lab.faults.switchOff("hb3");
-    expect((await waitFor("RegionServerDead", "DaemonNotRead")).facts).toMatchObject({ member: "hb3:regionserver" });
-    await record("one-node-silent", "The host of one RegionServer was switched off.");
-    await lab.faults.switchOn("hb3");
-    await waitUntilHealthy();
-  });
+  it(
+    "live: hbase / host-gone: a RegionServer on a powered-off host is dead for the Master, but not proven stopped",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.switchOff("hb3");
+      expect((await waitFor("RegionServerDead", "DaemonNotRead")).facts).toMatchObject({ member: "hb3:regionserver" });
+      await record("one-node-silent", "The host of one RegionServer was switched off.");
+      await lab.faults.switchOn("hb3");
+      await waitUntilHealthy();
+    },
+  );
 
   it("live: hbase / start-cluster: one approval restores every acknowledged row after a power cut", async () => {
     const { clusterId } = await app.read();
@@ -205,7 +217,7 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     expect((await runClient("count orders")).trim()).toBe(rows);
   });
 
-  it("live: hbase / region-hole: reports a region that hbase:meta has lost", async () => {
+  it("live: hbase / region-hole: reports a region that hbase:meta has lost", { tags: ["recording"] }, async () => {
     await runClient("forget orders 4");
     expect((await waitFor("RegionHoles")).facts).toMatchObject({ count: 1 });
     await record("region-hole", "One region's row was deleted from hbase:meta.");

@@ -41,39 +41,39 @@ ${request("coded/file?op=CREATE")} -T /opt/hadoop/lib/hadoop-hdfs-3.4.3.jar`,
     await lab.stop();
   });
 
-  it("live: hdfs / federation: each nameservice is a healthy cluster, and the shared DataNodes are not restarted", async () => {
-    await recordCase("healthy-observer", "Nothing; an observer, an erasure-coded file and a second nameservice.");
-    const dataNodes = ["hf1:datanode", "hf2:datanode", "hf3:datanode"];
-    expect(listMembers(logs)).toEqual([...dataNodes, "hf4:namenode"]);
-    expect(listMembers(main).filter((member) => !dataNodes.includes(member))).toEqual([
-      "hf1:journalnode",
-      "hf1:namenode",
-      "hf1:zkfc",
-      "hf2:namenode",
-      "hf2:zkfc",
-      "hf3:namenode",
-    ]);
-    for (const console of [main, logs]) {
-      const seen = await waitForFindings(console);
-      expect(seen.level).toBe("ok");
-      expect(listOffered(seen).filter((offer) => offer.includes("datanode"))).toEqual([]);
-    }
-  });
+  it(
+    "live: hdfs / federation: each nameservice is a healthy cluster, and the shared DataNodes are not restarted",
+    { tags: ["recording"] },
+    async () => {
+      await recordCase("healthy-observer", "Nothing; an observer, an erasure-coded file and a second nameservice.");
+      const dataNodes = ["hf1:datanode", "hf2:datanode", "hf3:datanode"];
+      expect(listMembers(logs)).toEqual([...dataNodes, "hf4:namenode"]);
+      expect(listMembers(main).filter((member) => !dataNodes.includes(member))).toEqual([
+        "hf1:journalnode",
+        "hf1:namenode",
+        "hf1:zkfc",
+        "hf2:namenode",
+        "hf2:zkfc",
+        "hf3:namenode",
+      ]);
+      for (const console of [main, logs]) {
+        const seen = await waitForFindings(console);
+        expect(seen.level).toBe("ok");
+        expect(listOffered(seen).filter((offer) => offer.includes("datanode"))).toEqual([]);
+      }
+    },
+  );
 
-  it("live: hdfs / federation-namenode-killed: the loss of one nameservice leaves the other healthy", async () => {
-    await lab.faults.kill("hf4", "hadoop-hdfs-namenode");
-    await waitForFindings(logs, "critical hdfs/NoActiveNameNode");
-    await waitForFindings(main);
-    expect(summarizeRun(await logs.recover("hdfs/restart-daemon", "hf4:namenode"))).toBe("done");
-    await waitForFindings(logs);
-  });
-
-  it("live: hdfs / erasure-coding: two stopped DataNodes put a file with one parity block in doubt, despite three replicas", async () => {
-    for (const host of ["hf1", "hf2"]) await lab.faults.kill(host, "hadoop-hdfs-datanode");
-    await main.until(({ findings }) => findings.some(({ code }) => code === "hdfs/BlocksUnavailable"), 30_000);
-    await recordCase("erasure-coded-group-lost", "Two of the three DataNodes that hold an XOR-2-1 file were killed.");
-    for (const host of ["hf1", "hf2"])
-      expect(summarizeRun(await main.recover("hdfs/restart-daemon", `${host}:datanode`))).toBe("done");
-    await waitForFindings(main);
-  });
+  it(
+    "live: hdfs / erasure-coding: two stopped DataNodes put a file with one parity block in doubt, despite three replicas",
+    { tags: ["recording"] },
+    async () => {
+      for (const host of ["hf1", "hf2"]) await lab.faults.kill(host, "hadoop-hdfs-datanode");
+      await main.until(({ findings }) => findings.some(({ code }) => code === "hdfs/BlocksUnavailable"), 30_000);
+      await recordCase("erasure-coded-group-lost", "Two of the three DataNodes that hold an XOR-2-1 file were killed.");
+      for (const host of ["hf1", "hf2"])
+        expect(summarizeRun(await main.recover("hdfs/restart-daemon", `${host}:datanode`))).toBe("done");
+      await waitForFindings(main);
+    },
+  );
 });

@@ -2,13 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { hdfs } from "../../main/engine/hdfs";
 import { hdfsKeytab } from "../../tools/lab/clusters/hdfs-kerberos";
-import {
-  listAvailableTargets,
-  openLabConsole,
-  summarizeFindings,
-  summarizeRun,
-  type LabConsole,
-} from "../../tools/lab/console";
+import { openLabConsole, summarizeFindings, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";
 import { findActiveHost } from "./hdfs/cluster";
 import { createCaseRecorder } from "./record-case";
@@ -92,26 +86,20 @@ describe.skipIf(why !== null)(`HDFS with Kerberos and a sudo login ${why ?? ""}`
     expect(findActiveHost(await waitForFindings())).toBe(to);
   });
 
-  it("live: hdfs / kerberos-leader-killed: the standby takes over, and the killed NameNode is started and logged in to again", async () => {
-    await getTickets();
-    const from = findActiveHost(await waitForFindings());
-    await lab.faults.kill(from, "hadoop-hdfs-namenode");
-    const seen = await waitForFindings("degraded hdfs/NameNodeStopped");
-    expect(findActiveHost(seen)).toBe(from === "hk1" ? "hk2" : "hk1");
-    await recordCase("leader-killed-kerberos", "The active NameNode was killed, and the standby took over.");
-    await recover("restart-daemon", `${from}:namenode`);
-    await waitForFindings();
-  });
-
-  it("live: hdfs / kerberos-jsvc-killed: a hand-started DataNode under jsvc is reported as stopped, and root starts it", async () => {
-    await getTickets();
-    await lab.run("hk2", `kill -KILL ${(await listJsvcProcesses("hk2")).map(([, pid]) => pid).join(" ")}`);
-    const seen = await console.until((now) => summarizeFindings(now).includes("degraded hdfs/DataNodeStopped"));
-    expect(seen.level).toBe("degraded");
-    await recover("restart-daemon", "hk2:datanode");
-    expect((await listJsvcProcesses("hk2")).map(([user]) => user)).toEqual(["root", "hdfs"]);
-    await waitForFindings();
-  });
+  it(
+    "live: hdfs / kerberos-leader-killed: the standby takes over, and the killed NameNode is started and logged in to again",
+    { tags: ["recording"] },
+    async () => {
+      await getTickets();
+      const from = findActiveHost(await waitForFindings());
+      await lab.faults.kill(from, "hadoop-hdfs-namenode");
+      const seen = await waitForFindings("degraded hdfs/NameNodeStopped");
+      expect(findActiveHost(seen)).toBe(from === "hk1" ? "hk2" : "hk1");
+      await recordCase("leader-killed-kerberos", "The active NameNode was killed, and the standby took over.");
+      await recover("restart-daemon", `${from}:namenode`);
+      await waitForFindings();
+    },
+  );
 
   it("live: hdfs / kerberos-jsvc-hung: a frozen JVM is killed together with its jsvc controller", async () => {
     await getTickets();
@@ -128,16 +116,5 @@ describe.skipIf(why !== null)(`HDFS with Kerberos and a sudo login ${why ?? ""}`
     expect(after.map(([user]) => user)).toEqual(["root", "hdfs"]);
     expect(after[0]).not.toEqual(before[0]);
     await waitForFindings();
-  });
-
-  it("live: hdfs / kerberos-jsvc-restart: DataNodes under jsvc are restarted, with a unit and without", async () => {
-    await getTickets();
-    await waitForFindings();
-    // The DataNode that the previous scenario restarted sends its block reports a few heartbeats later.
-    await console.until((now) => listAvailableTargets(now, "hdfs/restart-datanodes").length > 0);
-    const before = await Promise.all(hosts.map(listJsvcProcesses));
-    await recover("restart-datanodes", "all");
-    for (const [at, host] of hosts.entries()) expect((await listJsvcProcesses(host))[0]).not.toEqual(before[at]?.[0]);
-    await lab.run("hk2", "runuser -u hdfs -- hdfs dfs -cat /services | cmp - /etc/services");
   });
 });

@@ -8,6 +8,7 @@ import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/c
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";
 import { awaitCause } from "./causes/await-cause";
 import { createCaseRecorder } from "./record-case";
+import { expectNoTracesOn } from "./traces/traces";
 
 const why = checkLabRequirements("hive");
 const withinMs = 180_000;
@@ -63,6 +64,10 @@ describe.skipIf(why !== null)(`Hive on the lab ${why ?? ""}`, { timeout: 600_000
     await record("healthy", "No fault; polled twice.");
   });
 
+  it("live: hive / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "hive");
+  });
+
   it("live: hive / restart-daemon: replaces a frozen metastore", async () => {
     await lab.faults.hang("hv2", "hive-metastore");
     await waitFor("DaemonHung");
@@ -71,7 +76,7 @@ describe.skipIf(why !== null)(`Hive on the lab ${why ?? ""}`, { timeout: 600_000
     await waitUntilHealthy();
   });
 
-  it("live: hive / safe-mode: names HDFS when no session can be opened", async () => {
+  it("live: hive / safe-mode: names HDFS when no session can be opened", { tags: ["recording"] }, async () => {
     await setSafeMode("enter");
     try {
       expect(await waitFor("NoHiveServer", "RequestsFail")).toMatchObject({ level: "critical" });
@@ -100,7 +105,7 @@ describe.skipIf(why !== null)(`Hive on the lab ${why ?? ""}`, { timeout: 600_000
     await app.restart();
   });
 
-  it("live: hive / wrong-port: a member on a wrong port is not called stopped", async () => {
+  it("live: hive / wrong-port: a member on a wrong port is not called stopped", { tags: ["recording"] }, async () => {
     for (const [name, port, finding] of [
       ["refused", 2999, "NotListening"],
       ["garbled", 22, "DaemonNotRead"],
@@ -112,14 +117,27 @@ describe.skipIf(why !== null)(`Hive on the lab ${why ?? ""}`, { timeout: 600_000
     await app.change("hv3:metastore", { port: 9083 });
   });
 
-  it("live: hive / rolling-restart: restarts every server, and a client finds its table afterwards", async () => {
+  it("live: hive / rolling-restart: restarts every server, a metastore that was started by hand with its new hive-env.sh", async () => {
+    await lab.run(
+      "hv2",
+      `systemctl disable --now hive-metastore; cd /home/hive
+runuser -u hive -- setsid -f /opt/hive/bin/hive --service metastore </dev/null >/dev/null 2>&1`,
+    );
+    const listListeners = () => lab.run("hv2", "ss -Hltn sport = :9083");
+    await expect.poll(listListeners, { timeout: 200_000, interval: 2_000 }).toContain("LISTEN");
+    await app.ask("cluster:forget", { clusterId: (await app.read()).clusterId });
+    // Host hv1 has only Hive's database.
+    await app.findAndKeep("hv1", "hive");
+    expect(app.cluster().members).toHaveLength(4);
+    await lab.run("hv2", "echo 'export HADOOP_HEAPSIZE=300' >/etc/hive/conf/hive-env.sh");
     await waitUntilHealthy();
     await recover("rolling-restart", "all");
+    expect(await lab.run("hv2", "pgrep -u hive -af proc_metastore")).toContain("-Xmx300m");
     expect(await runSql("show databases")).toContain("default");
     expect(await app.explained()).toContain("hive/log.started");
   });
 
-  it("live: hive / database-down: names the dead MariaDB primary as the cause", async () => {
+  it("live: hive / database-down: names the dead MariaDB primary as the cause", { tags: ["recording"] }, async () => {
     const { clusters } = await app.discover("hv1");
     const cluster = clusters.find(({ engine }) => engine === "mysql");
     const { clusterId } = await app.ask("discovery:keep", { name: "metadata", cluster });
@@ -141,5 +159,10 @@ describe.skipIf(why !== null)(`Hive on the lab ${why ?? ""}`, { timeout: 600_000
     await recover("stop-cluster", "all");
     expect((await lab.attempt("hv3", "pgrep -u hive java")).stdout).toBe("");
     await record("servers-stopped", "One host is switched off, and the servers on the other were stopped.");
+  });
+
+  it("live: hive / start-cluster: starts the servers of the host that is left, and a client finds its table", async () => {
+    await recover("start-cluster", "all");
+    expect(await runSql("show tables")).toContain("orders");
   });
 });

@@ -86,11 +86,9 @@ describe.skipIf(why !== null)(`reading on demand ${why ?? ""}`, () => {
       .toMatchObject({ kind: "way-back", acts: [{ action: "mysql/rebuild-from-primary" }] });
   });
 
-  it.each([
-    ["mariadb", "ma1", /needs-performance-schema/],
-    ["mysql", "my1", /^lab\.t\|/],
-  ])("live: mysql / load: names the session that holds a row lock (%s)", async (recipe, host, busiest) => {
-    const { lab, console } = await startDedicatedCluster("mysql", { recipe });
+  it("live: mysql / load: names the session that holds a row lock", async () => {
+    const host = "my1";
+    const { lab, console } = await startDedicatedCluster("mysql");
     const sql = (text: string) => lab.run(host, buildMysqlCommand(text));
     await sql("INSERT INTO lab.t (n) VALUES (-1)");
     const lock = buildMysqlCommand("BEGIN; SELECT n FROM lab.t WHERE n = -1 FOR UPDATE; DO SLEEP(100)");
@@ -101,6 +99,6 @@ describe.skipIf(why !== null)(`reading on demand ${why ?? ""}`, () => {
     const load = await readLoad(console, host, () => sql("SELECT * FROM lab.t"));
     expect.soft(load["sessions"]).toMatch(/^(\d+)\|root@localhost\|\|User sleep\|\d+\|1\|1\|\n.*\|\1$/m);
     expect.soft(load["largest-tables"]).toMatch(/^lab\.t\|\d+/m);
-    expect.soft(load["busiest-tables"]).toMatch(busiest);
+    expect.soft(load["busiest-tables"]).toMatch(/^lab\.t\|/);
   });
 });

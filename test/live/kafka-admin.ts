@@ -96,3 +96,6 @@ export const hasOnlyWatchFindings = (seen: Assessment): boolean =>
 /** Returns the active controller, or an empty string if none is known. */
 export const findActiveController = (seen: Assessment): string =>
   seen.members.find(({ role }) => role.state === "known" && String(role.value).endsWith("leader"))?.member ?? "";
+
+export const countReplicasByBroker = (all: readonly PartitionAssignment[]): readonly number[] =>
+  [1, 2, 3].map((id) => all.filter(({ replicas }) => replicas.includes(id)).length);

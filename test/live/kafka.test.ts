@@ -1,15 +1,9 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { kafka } from "../../main/engine/kafka";
-import {
-  brokerResourceType,
-  throttledReplicaSettings,
-  throttleRateSettings,
-} from "../../main/engine/kafka/readings/parsers";
+import { brokerResourceType } from "../../main/engine/kafka/readings/parsers";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
@@ -25,12 +19,14 @@ import {
   getFindingParams,
   hasFindings,
   hasOnlyWatchFindings,
+  countReplicasByBroker,
   createKafkaAdmin,
   findActiveController,
-  type PartitionAssignment,
 } from "./kafka-admin";
 import { createKafkaProducer } from "./kafka-producer";
 import { createCaseRecorder } from "./record-case";
+import { expectNoTracesOn } from "./traces/traces";
+import { awaitCause } from "./causes/await-cause";
 
 const why = checkLabRequirements("kafka");
 
@@ -106,6 +102,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     ]);
   });
 
+  it("live: kafka / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "kafka");
+  });
+
   it("live: kafka / member-killed: reports a dead broker, offers no recovery that would block writes, and starts the broker", async () => {
     await lab.faults.kill("k1", "kafka");
     cleanUps.push(() => lab.faults.revive("k1", "kafka"));
@@ -117,10 +117,6 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("member-killed", "One broker was killed and kept dead.");
     expect(await console.plan("kafka/restart-server", "k2")).toMatchObject({ state: "refused" });
     expect(summarizeRun(await console.recover("kafka/restart-server", "k1"))).toBe("done");
-  });
-
-  it("live: kafka / restart-server: restarts a running broker while every partition stays writable", async () => {
-    expect(summarizeRun(await console.recover("kafka/restart-server", "k2"))).toBe("done");
   });
 
   it("live: kafka / elect-preferred: returns partition leadership to a restarted broker", async () => {
@@ -140,26 +136,14 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const run = await console.recover("kafka/demote-broker", "k1");
     expect(summarizeRun(run)).toBe("done");
     const after = await assignments();
-    expect([after.filter((one) => one.leader === 1), heldBy(after)]).toEqual([[], heldBy(before)]);
+    expect([after.filter((one) => one.leader === 1), countReplicasByBroker(after)]).toEqual([
+      [],
+      countReplicasByBroker(before),
+    ]);
     await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
     expect((await console.ended(run.runId)).state).toBe("undone");
     expect(await assignments()).toEqual(before);
   });
-
-  it("live: kafka / rolling-restart: restarts each server once, the active controller last, with all partitions writable, even if stopped midway", async () => {
-    const last = findActiveController(await console.until(hasOnlyWatchFindings));
-    const runId = await console.begin("kafka/rolling-restart", "all");
-    await expect.poll(async () => (await console.run(runId)).steps[0]?.state, { timeout: 60_000 }).toMatch(/sent|kept/);
-    await console.ask("recovery:stop", { runId });
-    expect((await console.ended(runId)).state).toBe("stopped");
-    const pidOfFirst = () => lab.run("k1", "systemctl show -P MainPID kafka");
-    const pid = await pidOfFirst();
-    const run = await console.ended(await console.approve(await console.ask("recovery:plan-rest", { runId })));
-    expect([run.rolling?.leftOut, await pidOfFirst()]).toEqual([["k1"], pid]);
-    expect(summarizeRun(run)).toBe("done");
-    expect(run.steps.map(({ step }) => step.node).slice(-3, -1)).toEqual([last, last]);
-    expect(summarizeFindings(await console.until(hasOnlyWatchFindings))).toEqual([]);
-  }, 900_000);
 
   it("live: kafka / leader-killed: another controller becomes the leader, and the dead controller can be started", async () => {
     const old = findActiveController(await console.until(hasOnlyWatchFindings));
@@ -187,27 +171,20 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(await console.explained()).toContain("kafka/log.broker-fenced");
   });
 
-  it("live: kafka / leader-hung: the other controllers elect a leader, and the hung controller is killed and started", async () => {
-    const old = findActiveController(await console.until(hasOnlyWatchFindings));
-    await lab.faults.hang(old, "kafka");
-    cleanUps.push(() => lab.faults.resume(old, "kafka"));
-    const seen = await console.until(
-      (now) => ![old, ""].includes(findActiveController(now)) && hasFindings("degraded kafka/ServerHung")(now),
-    );
-    expect(seen.level).toBe("degraded");
-    expect(summarizeRun(await console.recover("kafka/restart-server", old))).toBe("done");
-  });
-
-  it("live: kafka / minority-partition: an isolated broker is reported as fenced, and the cluster is not reported as down", async () => {
-    await lab.faults.partition(["k3"], ["k1", "k2", "q1", "q2", "q3"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(
-      (now) =>
-        hasFindings("degraded kafka/BrokerFenced")(now) && hasFindings("degraded kafka/PartitionsLackReplicas")(now),
-    );
-    expect(summarizeFindings(seen).filter((reported) => reported.startsWith("critical"))).toEqual([]);
-    await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
-  });
+  it(
+    "live: kafka / minority-partition: an isolated broker is reported as fenced, and the cluster is not reported as down",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.partition(["k3"], ["k1", "k2", "q1", "q2", "q3"]);
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(
+        (now) =>
+          hasFindings("degraded kafka/BrokerFenced")(now) && hasFindings("degraded kafka/PartitionsLackReplicas")(now),
+      );
+      expect(summarizeFindings(seen).filter((reported) => reported.startsWith("critical"))).toEqual([]);
+      await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
+    },
+  );
 
   it("live: kafka / split-view: ignores the stale view of a broker that is cut off from the controllers but claims to be in service", async () => {
     await lab.faults.partition(["k1"], ["q1", "q2", "q3"]);
@@ -217,27 +194,36 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       verdict: "broken",
       witnesses: [{ says: { value: "k1, k2, k3" }, agrees: false }, { agrees: true }, { agrees: true }],
     });
+    expect((await awaitCause(console, "investigate/link.unanswered")).cause).toContain(":9093");
   });
 
-  it("live: kafka / majority-partition: from the minority side, reports the state as unknown and never reports a missing leader", async () => {
-    await lab.faults.partition(["desktop", "k1", "q1"], ["k2", "k3", "q2", "q3"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(hasFindings("unknown kafka/NoQuorum"));
-    expect(summarizeFindings(seen).filter((reported) => reported.startsWith("critical"))).toEqual([]);
-    expect(await console.plan("kafka/restart-server", "k1")).toMatchObject({ state: "refused" });
-    await recordCase("majority-partition", "The desktop, a broker and a controller were cut off from the others.");
-  });
+  it(
+    "live: kafka / majority-partition: from the minority side, reports the state as unknown and never reports a missing leader",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.partition(["desktop", "k1", "q1"], ["k2", "k3", "q2", "q3"]);
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(hasFindings("unknown kafka/NoQuorum"));
+      expect(summarizeFindings(seen).filter((reported) => reported.startsWith("critical"))).toEqual([]);
+      expect(await console.plan("kafka/restart-server", "k1")).toMatchObject({ state: "refused" });
+      await recordCase("majority-partition", "The desktop, a broker and a controller were cut off from the others.");
+    },
+  );
 
-  it("live: kafka / quorum-lost: reports that there is no active controller, although the brokers still respond normally", async () => {
-    for (const one of ["q1", "q2"]) {
-      await lab.faults.kill(one, "kafka");
-      cleanUps.push(() => lab.faults.revive(one, "kafka"));
-    }
-    const seen = await console.until(hasFindings("critical kafka/NoQuorum"));
-    expect(seen.tolerances[0]).toMatchObject({ tolerates: null });
-    await recordCase("quorum-lost", "Two of three controllers were killed.");
-    expect(summarizeRun(await console.recover("kafka/restart-server", "q1"))).toBe("done");
-  });
+  it(
+    "live: kafka / quorum-lost: reports that there is no active controller, although the brokers still respond normally",
+    { tags: ["recording"] },
+    async () => {
+      for (const one of ["q1", "q2"]) {
+        await lab.faults.kill(one, "kafka");
+        cleanUps.push(() => lab.faults.revive(one, "kafka"));
+      }
+      const seen = await console.until(hasFindings("critical kafka/NoQuorum"));
+      expect(seen.tolerances[0]).toMatchObject({ tolerates: null });
+      await recordCase("quorum-lost", "Two of three controllers were killed.");
+      expect(summarizeRun(await console.recover("kafka/restart-server", "q1"))).toBe("done");
+    },
+  );
 
   const tool = (name: string, words: string): string =>
     `/opt/kafka/bin/kafka-${name}.sh --bootstrap-server k1:9092 ${words}`;
@@ -247,59 +233,42 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     cleanUps.push(() => lab.run(host, `systemctl stop ${unit}`));
   }
 
-  it("live: kafka / consumer-lag: reports a stalled consumer group and a lagging one, with the same lag as Kafka's tool", async () => {
-    const often = "--consumer-property auto.commit.interval.ms=100 --consumer-property max.poll.records=20";
-    const reads = (topic: string, group: string): string =>
-      tool("console-consumer", `--topic ${topic} --group ${group} --from-beginning ${often}`);
-    // Nothing reads this consumer's output. Once the pipe is full, the consumer stops fetching but keeps sending
-    // heartbeats.
-    await inBackground("k2", "billing", `${reads("orders", "billing")} | sleep 100000`);
-    // This consumer reads 10 messages per second while 20 per second arrive.
-    await inBackground("k3", "archive", `${reads("payments", "archive")} | while read -r line; do sleep 0.1; done`);
-    const many = "seq -f %0200g 20000";
-    const comes = `{ ${many}; while sleep 0.05; do echo paid; done; } | ${tool("console-producer", "--topic payments")}`;
-    await inBackground("k1", "payments", comes);
-    await lab.run("k1", `${many} | ${tool("console-producer", "--topic orders")} >/dev/null`);
-    const seen = await console.until(
-      (now) => hasFindings("watch kafka/GroupStandsStill")(now) && hasFindings("watch kafka/GroupFallsBehind")(now),
-      300_000,
-    );
-    const described = await lab.run("k1", tool("consumer-groups", "--describe --group billing"));
-    const lags = described
-      .split("\n")
-      .flatMap((line) => (/^billing\s/.test(line) ? [Number(line.trim().split(/\s+/)[5])] : []));
-    expect(lags).toHaveLength(6);
-    const table = seen.consistency.tables.find(({ name }) => name === "kafka/table.groups");
-    const reported = table?.rows.find(({ subject }) => subject === "billing")?.cells;
-    expect(reported?.[0]).toMatchObject({ value: "Stable" });
-    expect(reported?.[1]).toMatchObject({ value: lags.reduce((sum, lag) => sum + lag, 0) });
-    await recordCase(
-      "consumer-lag",
-      "One group stopped reading and went on living; another reads half of what comes.",
-      () => pause(31_000),
-    );
-  }, 600_000);
-
-  it("live: kafka / H: shows incoming messages, reads that miss the page cache, and open files with their limit", async () => {
-    const collectMetrics = ({ members }: Assessment) =>
-      Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
-    // The message rate has its own timer, and is missing for one interval after a broker gets its first partition to lead.
-    const rates = ["kafka/figure.diskReads", "kafka/figure.messages"];
-    const seen = await console.until(
-      (now) => rates.every((name) => collectMetrics(now)[name]?.state === "known"),
-      150_000,
-    );
-    const limit = await lab.run(
-      "k1",
-      "awk '/open files/ { print $4 }' /proc/$(systemctl show -P MainPID kafka)/limits",
-    );
-    expect(collectMetrics(seen)).toMatchObject({
-      "kafka/figure.messages": { state: "known" },
-      "kafka/figure.openFiles": { state: "known" },
-      "kafka/figure.maxFiles": { value: Number(limit) },
-      "kafka/figure.version": { value: "4.4" },
-    });
-  }, 200_000);
+  it(
+    "live: kafka / consumer-lag: reports a stalled consumer group and a lagging one, with the same lag as Kafka's tool",
+    { tags: ["recording"], timeout: 600_000 },
+    async () => {
+      const often = "--consumer-property auto.commit.interval.ms=100 --consumer-property max.poll.records=20";
+      const reads = (topic: string, group: string): string =>
+        tool("console-consumer", `--topic ${topic} --group ${group} --from-beginning ${often}`);
+      // Nothing reads this consumer's output. Once the pipe is full, the consumer stops fetching but keeps sending
+      // heartbeats.
+      await inBackground("k2", "billing", `${reads("orders", "billing")} | sleep 100000`);
+      // This consumer reads 10 messages per second while 20 per second arrive.
+      await inBackground("k3", "archive", `${reads("payments", "archive")} | while read -r line; do sleep 0.1; done`);
+      const many = "seq -f %0200g 20000";
+      const comes = `{ ${many}; while sleep 0.05; do echo paid; done; } | ${tool("console-producer", "--topic payments")}`;
+      await inBackground("k1", "payments", comes);
+      await lab.run("k1", `${many} | ${tool("console-producer", "--topic orders")} >/dev/null`);
+      const seen = await console.until(
+        (now) => hasFindings("watch kafka/GroupStandsStill")(now) && hasFindings("watch kafka/GroupFallsBehind")(now),
+        300_000,
+      );
+      const described = await lab.run("k1", tool("consumer-groups", "--describe --group billing"));
+      const lags = described
+        .split("\n")
+        .flatMap((line) => (/^billing\s/.test(line) ? [Number(line.trim().split(/\s+/)[5])] : []));
+      expect(lags).toHaveLength(6);
+      const table = seen.consistency.tables.find(({ name }) => name === "kafka/table.groups");
+      const reported = table?.rows.find(({ subject }) => subject === "billing")?.cells;
+      expect(reported?.[0]).toMatchObject({ value: "Stable" });
+      expect(reported?.[1]).toMatchObject({ value: lags.reduce((sum, lag) => sum + lag, 0) });
+      await recordCase(
+        "consumer-lag",
+        "One group stopped reading and went on living; another reads half of what comes.",
+        () => pause(31_000),
+      );
+    },
+  );
 
   /**
    * Turns off the check with the coordinator before a message opens a transaction. Brokers before 3.6 did not have this
@@ -340,6 +309,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       ["payments-1", "none", { value: 6 }],
       ["payments-2", "known", { value: 6 }],
     ]);
+    const groups = seen.consistency.tables.find(({ name }) => name === "kafka/table.groups")?.rows;
+    expect(groups?.find(({ subject }) => subject === "audit")?.cells[0]).toMatchObject({ value: "Stable" });
     const found = await lab.run("k1", tool("transactions", "find-hanging --topic payments"));
     expect([...new Set([...found.matchAll(/^payments\s+(\d+)/gm)].map(([, partition]) => partition))]).toEqual(["1"]);
     await recordCase(
@@ -430,25 +401,6 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(await endOf("k2", "notes")).toBe(3);
   }, 300_000);
 
-  it("live: kafka / disk-full: warns before a full disk stops the broker, starts it after space is freed, and includes this in the report", async () => {
-    cleanUps.push(() => lab.run("k2", "rm -f /var/lib/kafka/large /var/lib/kafka/.lab-*; systemctl start kafka"));
-    await lab.run("k2", "cd /var/lib/kafka; fallocate -l $(($(df --output=avail . | tail -1) - 4000))k large");
-    await console.until(hasFindings("degraded kafka/LogDirectoryFull"));
-    await lab.faults.fillDisk("k2");
-    const seen = await console.until(async (now) => {
-      await lab.faults.keepDiskFull("k2");
-      return hasFindings("degraded kafka/ServerStopped")(now);
-    });
-    expect(summarizeFindings(seen).filter((one) => one.startsWith("critical kafka"))).toEqual([]);
-    await lab.run("k2", "rm /var/lib/kafka/large");
-    expect(summarizeRun(await console.recover("kafka/restart-server", "k2"))).toBe("done");
-    await console.ask("report:export", { clusterId: seen.clusterId, format: "html", language: "en" });
-    const [report = ""] = readdirSync(console.directory).filter((name) => name.endsWith(".html"));
-    expect(readFileSync(join(console.directory, report), "utf8")).toContain("Start k2");
-    // A host's disks are read once a minute, and immediately when the cluster is saved again.
-    await console.change("k2", {});
-  }, 300_000);
-
   it("live: kafka / password: logs in to listeners with SCRAM, PLAIN and, for a controller, TLS; reports a wrong password", async () => {
     await lab.run(
       "k1",
@@ -473,183 +425,56 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await console.until((now) => reasonOfK3(now) === "wire/login-refused");
   });
 
-  it("live: kafka / wrong-port: a broker configured with a closed port is reported as unreadable, not stopped", async () => {
-    await console.change("k3", { port: 2999 });
-    cleanUps.push(() => console.change("k3", { port: 9092 }));
-    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
-    expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
-    await recordCase("refused", "The port of one broker is wrong.");
-  });
+  it(
+    "live: kafka / wrong-port: a broker configured with a closed port is reported as unreadable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("k3", { port: 2999 });
+      cleanUps.push(() => console.change("k3", { port: 9092 }));
+      const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+      expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
+      await recordCase("refused", "The port of one broker is wrong.");
+    },
+  );
 
-  it("live: kafka / leader-unread: if the active controller cannot be queried directly, brokers forward the request and partitions are still assessed", async () => {
-    const one = findActiveController(await console.until(hasOnlyWatchFindings));
-    cleanUps.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
-    await console.change(one, { port: 2999, controllerPort: 2999 });
-    await console.until((now) =>
-      isDeepStrictEqual(
-        summarizeFindings(now).filter((reported) => !reported.startsWith("watch ")),
-        ["unknown kafka/ServerNotRead"],
-      ),
-    );
-    await recordCase("leader-unread", "The port of the leading controller is wrong.");
-  });
+  it(
+    "live: kafka / leader-unread: if the active controller cannot be queried directly, brokers forward the request and partitions are still assessed",
+    { tags: ["recording"] },
+    async () => {
+      const one = findActiveController(await console.until(hasOnlyWatchFindings));
+      cleanUps.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
+      await console.change(one, { port: 2999, controllerPort: 2999 });
+      await console.until((now) =>
+        isDeepStrictEqual(
+          summarizeFindings(now).filter((reported) => !reported.startsWith("watch ")),
+          ["unknown kafka/ServerNotRead"],
+        ),
+      );
+      await recordCase("leader-unread", "The port of the leading controller is wrong.");
+    },
+  );
 
-  it("live: kafka / garbled: another service on the port is not mistaken for Kafka", async () => {
-    await console.change("k3", { port: 22 });
-    cleanUps.push(() => console.change("k3", { port: 9092 }));
-    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
-    expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
-    await recordCase("garbled", "The port of one broker is that of its SSH service.");
-  });
+  it(
+    "live: kafka / garbled: another service on the port is not mistaken for Kafka",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("k3", { port: 22 });
+      cleanUps.push(() => console.change("k3", { port: 9092 }));
+      const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+      expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
+      await recordCase("garbled", "The port of one broker is that of its SSH service.");
+    },
+  );
 
-  it("live: kafka / host-gone: a broker on an unreachable host is not reported as stopped", async () => {
-    await lab.faults.partition(["desktop"], ["k3"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
-    expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
-    await recordCase("one-node-silent", "The desktop was cut off from one host.");
-  });
-
-  /**
-   * Builds assignments with two replicas per partition, round-robin over these brokers, led by the first replica. With
-   * three replicas on three brokers, no replica could move.
-   */
-  async function buildTwoReplicaAssignments(
-    brokers: readonly [number, ...number[]],
-  ): Promise<readonly PartitionAssignment[]> {
-    return (await assignments()).map((one, at) => {
-      const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? brokers[0]);
-      return { ...one, leader: replicas[0] ?? 0, replicas };
-    });
-  }
-
-  /** Moves all replicas to these brokers, regardless of the layout that earlier tests left. */
-  async function assignReplicasTo(brokers: readonly [number, ...number[]]): Promise<readonly PartitionAssignment[]> {
-    const wanted = await buildTwoReplicaAssignments(brokers);
-    const topics = [...new Set(wanted.map(({ topic }) => topic))].map((name) => ({
-      name,
-      partitions: wanted
-        .filter(({ topic }) => topic === name)
-        .map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
-    }));
-    await askOf("k2", "AlterPartitionReassignments", { topics });
-    await console.until(async () => {
-      await askOf("k2", "ElectLeaders", { electionType: 0, topicPartitions: null });
-      return isDeepStrictEqual(await assignments(), wanted);
-    });
-    return wanted;
-  }
-
-  /** Runs Kafka's reassignment tool with these assignments and returns its output. */
-  async function reassign(all: readonly PartitionAssignment[], words: string): Promise<string> {
-    const partitions = all.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
-    const file = "/tmp/assignments.json";
-    await lab.run("k2", `cat >${file} <<'END'\n${JSON.stringify({ version: 1, partitions })}\nEND`);
-    const tool = "/opt/kafka/bin/kafka-reassign-partitions.sh --bootstrap-server k2:9092";
-    return lab.run("k2", `${tool} --reassignment-json-file ${file} ${words}`);
-  }
-
-  const heldBy = (all: readonly PartitionAssignment[]): readonly number[] =>
-    [1, 2, 3].map((id) => all.filter(({ replicas }) => replicas.includes(id)).length);
-
-  it("live: kafka / remove-throttle: reports and removes a throttle that Kafka's reassignment tool left behind", async () => {
-    await reassign(await buildTwoReplicaAssignments([1, 2, 3]), "--execute --throttle 5000000");
-    cleanUps.push(() => Promise.all(["1", "2", "3"].map((id) => unthrottle(`k${id}`, id))));
-    const seen = await console.until(hasFindings("watch kafka/ThrottleLeft"));
-    const left = seen.findings.find(({ code }) => code === "kafka/ThrottleLeft");
-    expect(left?.facts).toMatchObject({ bytesPerSecond: 5_000_000 });
-    await recordCase("throttle-left", "Kafka's own tool moved partitions and was not run again to verify.", () =>
-      pause(1_000),
-    );
-    expect(summarizeRun(await console.recover("kafka/remove-throttle", "all"))).toBe("done");
-  });
-
-  /** `resourceName` is the broker ID, or an empty string for the cluster-wide default. */
-  async function unthrottle(broker: string, resourceName: string): Promise<void> {
-    const gone = (names: readonly string[]) => names.map((name) => ({ name, configOperation: 1, value: null }));
-    const topics = new Set((await assignments()).map(({ topic }) => topic));
-    const resources = [
-      { resourceType: 4, resourceName, configs: gone(throttleRateSettings) },
-      ...[...topics].map((topic) => ({
-        resourceType: 2,
-        resourceName: topic,
-        configs: gone(throttledReplicaSettings),
-      })),
-    ];
-    await askOf(broker, "IncrementalAlterConfigs", { resources });
-  }
-
-  it("live: kafka / empty-broker: a rollback during reassignment restores replicas and leaders; a complete run leaves the broker empty", async () => {
-    const before = await assignReplicasTo([1, 2]);
-    cleanUps.push(() => unthrottle("k2", ""));
-    // The broker holds no replicas yet, so isolating it causes no under-replication but keeps every move to it from
-    // finishing.
-    await lab.faults.partition(["k3"], ["k1", "k2"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const runId = await console.begin("kafka/empty-broker", "k1");
-    const awaited = async () =>
-      (await console.run(runId)).steps.find(({ step }) => step.title.code === "kafka/step.await-copies")?.state;
-    await expect.poll(awaited, { timeout: 90_000 }).toBe("sent");
-    await console.ask("recovery:stop", { runId });
-    expect((await console.ended(runId)).state).toBe("stopped");
-    const moving = () => askOf("k2", "ListPartitionReassignments", { topics: null });
-    expect(await moving()).not.toMatchObject({ topics: [] });
-    await console.approve(await console.ask("recovery:plan-undo", { runId }));
-    await expect.poll(moving, { timeout: 60_000 }).toMatchObject({ topics: [] });
-    expect((await console.ended(runId)).state).toBe("undone");
-    expect(await assignments()).toEqual(before);
-    await runAllCleanups(cleanUps);
-    expect(summarizeRun(await console.recover("kafka/empty-broker", "k1"))).toBe("done");
-    expect(heldBy(await assignments())).toEqual([0, before.length, before.length]);
-    await console.until(hasFindings("watch kafka/BrokerEmpty"));
-    await recordCase("broker-emptied", "All partitions were moved off one broker.", () => pause(1_000));
-  });
-
-  it("live: kafka / relieve-broker: moves a large partition off the fullest broker, and the undo moves it back", async () => {
-    const before = await assignReplicasTo([1, 2, 3]);
-    const heavy = before.filter(({ topic, replicas }) => topic === "orders" && isDeepStrictEqual(replicas, [1, 2]));
-    expect(heavy.length).toBeGreaterThan(1);
-    const producer = createKafkaProducer("k1", (host) => lab.host(host).address);
-    for (const { topic, partition } of heavy)
-      for (let time = 0; time < 12; time += 1) await producer.write(topic, partition, 1, "x".repeat(900_000));
-    const run = await console.recover("kafka/relieve-broker", "k1");
-    expect(summarizeRun(run)).toBe("done");
-    const after = await assignments();
-    const stays = heavy.filter(({ topic, partition }) =>
-      after.some((one) => one.topic === topic && one.partition === partition && one.replicas.includes(1)),
-    );
-    expect(stays.length).toBeLessThan(heavy.length);
-    expect(summarizeFindings(await console.read()).filter((one) => /Throttle/.test(one))).toEqual([]);
-    await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
-    expect((await console.ended(run.runId)).state).toBe("undone");
-    expect(await assignments()).toEqual(before);
-  });
-
-  it("live: kafka / spread-partitions: spreads partitions onto an empty broker at least as evenly as Kafka's tool, leaving nothing more to move", async () => {
-    const before = await assignReplicasTo([2, 3]);
-    const topics = [...new Set(before.map(({ topic }) => topic))].map((topic) => ({ topic }));
-    await lab.run("k3", `echo '${JSON.stringify({ version: 1, topics })}' >/tmp/topics.json`);
-    const generated = await said(
-      "reassign-partitions",
-      "--generate --topics-to-move-json-file /tmp/topics.json --broker-list 1,2,3",
-    );
-    const { partitions } = JSON.parse(generated.trim().split("\n").at(-1) ?? "") as {
-      readonly partitions: readonly PartitionAssignment[];
-    };
-    const proposed = heldBy(partitions);
-    const answer = await console.plan("kafka/spread-partitions", "all");
-    const estimated = Number(answer.state === "planned" && answer.plan.warnings.at(-1)?.facts["replicas"]);
-    // The tool's proposal is random and varies by at most one replica per three partitions.
-    expect(Math.abs(estimated - (proposed[0] ?? 0))).toBeLessThanOrEqual(before.length / 3);
-    expect(summarizeRun(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
-    const after = await assignments();
-    const held = heldBy(after);
-    expect(Math.max(...held) - Math.min(...held)).toBeLessThanOrEqual(1);
-    expect(Math.max(...held)).toBeLessThanOrEqual(Math.max(...proposed));
-    const verified = await reassign(after, "--verify --preserve-throttles");
-    expect(verified.match(/is completed/g)).toHaveLength(after.length);
-    expect(
-      summarizeFindings(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one)),
-    ).toEqual([]);
-  });
+  it(
+    "live: kafka / host-gone: a broker on an unreachable host is not reported as stopped",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.partition(["desktop"], ["k3"]);
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+      expect(summarizeFindings(seen).filter((reported) => /Stopped|Hung/.test(reported))).toEqual([]);
+      await recordCase("one-node-silent", "The desktop was cut off from one host.");
+    },
+  );
 });

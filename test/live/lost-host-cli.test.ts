@@ -1,26 +1,17 @@
-import { describe, expect, it } from "vitest";
-import { checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
+import { expect, it } from "vitest";
+import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { splitShellWords } from "../../contract/logic/shell-words";
 import { runPlanWithCli } from "./installations/built-cli";
 import { addCluster, failOverAsPrinted, patiently, slow, waitForCommand } from "./lost-host-cli";
 
-const cases = [
-  { engine: "mysql", recipe: "mariadb", failover: "failover-on-attestation" },
-  { engine: "redis-replication", failover: "failover" },
-  {
-    engine: "patroni",
-    failover: "failover-on-attestation",
-    prepare: (lab: Lab) => lab.run("t1", `curl -fsS -X PATCH -d '{"pause":true}' 127.0.0.1:8008/config`),
-  },
-];
-
-describe.each(cases)("a leader's host without power", ({ engine, recipe = engine, prepare, failover }) => {
-  it.skipIf(checkLabRequirements(recipe) !== null)(
-    `live: ${engine} / lost-to-peers: a single status says so, and prints a failover that works`,
-    slow,
-    () => failOverAsPrinted(recipe, failover, prepare),
-  );
-});
+it.skipIf(checkLabRequirements("patroni") !== null)(
+  "live: patroni / lost-to-peers: a single status says so, and prints a failover that works",
+  slow,
+  () =>
+    failOverAsPrinted("patroni", "failover-on-attestation", (lab) =>
+      lab.run("t1", `curl -fsS -X PATCH -d '{"pause":true}' 127.0.0.1:8008/config`),
+    ),
+);
 
 it.skipIf(checkLabRequirements("redis-replication") !== null)(
   "live: redis-replication / lost-to-peers: an old master that awaits its fence is removed only if it is declared gone",

@@ -4,7 +4,7 @@ import { splitShellWords } from "../../contract/logic/shell-words";
 import { startLab, type Lab } from "../../tools/lab/start-lab";
 import { openCli, runPlanWithCli, type Cli } from "./installations/built-cli";
 
-export const patiently = { timeout: 180_000, interval: 1_000 };
+export const patiently = { timeout: 180_000, interval: 3_000 };
 export const slow = { timeout: 540_000 };
 
 export async function addCluster(recipe: string, prepare?: (lab: Lab) => Promise<unknown>) {

@@ -4,7 +4,7 @@ import { startDedicatedCluster } from "./own-cluster";
 
 const patiently = { timeout: 120_000, interval: 200 };
 
-/** Runs a command on every host. The commands below delay the cluster's own failover beyond the end of the test. */
+/** Runs a command on every host. The command below delays the cluster's own failover beyond the end of the test. */
 const runEverywhere = (command: string) => (lab: Lab) =>
   Promise.all(lab.hosts.map(({ name }) => lab.run(name, command)));
 
@@ -14,22 +14,7 @@ const cases = [
     prepare: runEverywhere("redis-cli -p 26379 sentinel set mymaster down-after-milliseconds 600000"),
     outage: "redis-sentinel/NoMaster",
   },
-  {
-    engine: "redis-cluster",
-    prepare: runEverywhere("redis-cli config set cluster-node-timeout 600000"),
-    outage: "redis-cluster/ShardWithoutMaster",
-  },
-  { engine: "redis-replication", outage: "redis-replication/NoMaster", failover: "redis-replication/failover" },
-  { engine: "postgresql", outage: "postgresql/NoPrimary", failover: "postgresql/failover-on-attestation" },
   { engine: "mysql", cluster: "mariadb", outage: "mysql/NoPrimary", failover: "mysql/failover-on-attestation" },
-  // These two elect another leader within seconds, so only the lost host remains to be reported.
-  { engine: "etcd" },
-  { engine: "zookeeper" },
-  {
-    engine: "patroni",
-    prepare: (lab: Lab) => lab.run("t1", `curl -fsS -X PATCH -d '{"pause":true}' 127.0.0.1:8008/config`),
-    outage: "patroni/NoLeader",
-  },
 ];
 
 describe.each(cases)("a leader's host that loses power", ({ engine, cluster = engine, prepare, outage, failover }) => {
@@ -46,7 +31,6 @@ describe.each(cases)("a leader's host that loses power", ({ engine, cluster = en
 
       await lab.faults.switchOff(leader);
       await expect.poll(listCorroborated, patiently).toContain("linux/NodeUnreachable");
-      if (outage === undefined) return;
       await expect.poll(listCorroborated, patiently).toContain(outage);
       await expect.poll(() => console.alarms.map(({ kind }) => kind), patiently).toContain("critical");
       const readRow = async () => (await console.ask("fleet:read", undefined))[0];

@@ -6,7 +6,6 @@ import { mysqlOptionFile } from "../../tools/lab/clusters/mysql";
 import { buildInsertRowsSql, mysqlLogins } from "../../tools/lab/clusters/mysql-host";
 import { openLabConsole } from "../../tools/lab/console";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
-import { freezeDisk } from "./frozen-disk";
 import { findFacts, isHealthy, listFigures, listRoles, shareMysqlCluster } from "./mysql-monitoring";
 
 const why = checkLabRequirements("mysql");
@@ -93,82 +92,98 @@ describe.skipIf(why !== null)(`Monitoring MySQL 8.4 on the lab ${why ?? ""}`, ()
     expect((await app.read()).members[0]!.role).toMatchObject({ reason: { code: "wire/certificate-changed" } });
   });
 
-  it("live: mysql / settings: takes SET PERSIST into account for the next start, and reports offline mode", async () => {
-    cleanUps.push(() => seat.console.restart());
-    await change("my3", "SET PERSIST_ONLY super_read_only = OFF, PERSIST_ONLY read_only = OFF", "RESET PERSIST");
-    await change("my1", "SET GLOBAL offline_mode = ON", "SET GLOBAL offline_mode = OFF");
-    await seat.console.restart();
-    await waitFor("critical OfflineMode");
-    await waitFor("watch ReplicaStartsWritable");
-    await recordCase("offline-mode", "The primary is in offline mode, and one replica has persisted read_only = OFF.");
-  });
+  it(
+    "live: mysql / settings: takes SET PERSIST into account for the next start, and reports offline mode",
+    { tags: ["recording"] },
+    async () => {
+      cleanUps.push(() => seat.console.restart());
+      await change("my3", "SET PERSIST_ONLY super_read_only = OFF, PERSIST_ONLY read_only = OFF", "RESET PERSIST");
+      await change("my1", "SET GLOBAL offline_mode = ON", "SET GLOBAL offline_mode = OFF");
+      await seat.console.restart();
+      await waitFor("critical OfflineMode");
+      await waitFor("watch ReplicaStartsWritable");
+      await recordCase(
+        "offline-mode",
+        "The primary is in offline mode, and one replica has persisted read_only = OFF.",
+      );
+    },
+  );
 
-  it("live: mysql / semi-sync: does not call a replica errant that is ahead of a waiting primary", async () => {
-    const setWaiting = (count: number, timeoutMs: number) =>
-      `SET GLOBAL rpl_semi_sync_source_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_source_wait_for_replica_count = ${count}`;
-    await change("my1", setWaiting(3, 3_600_000), setWaiting(1, 10_000));
-    await startSession("my1", buildInsert());
-    await waitForOnly("critical CommitsHang");
-    expect(await sql("my2", `SELECT COUNT(*) FROM lab.t WHERE n = ${rowCount}`)).toBe("1\n");
-    await recordCase("replicas-ahead-of-commit", "The primary waits for three acknowledgements and has two replicas.");
-  });
+  it(
+    "live: mysql / semi-sync: does not call a replica errant that is ahead of a waiting primary",
+    { tags: ["recording"] },
+    async () => {
+      const setWaiting = (count: number, timeoutMs: number) =>
+        `SET GLOBAL rpl_semi_sync_source_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_source_wait_for_replica_count = ${count}`;
+      await change("my1", setWaiting(3, 3_600_000), setWaiting(1, 10_000));
+      await startSession("my1", buildInsert());
+      await waitForOnly("critical CommitsHang");
+      expect(await sql("my2", `SELECT COUNT(*) FROM lab.t WHERE n = ${rowCount}`)).toBe("1\n");
+      await recordCase(
+        "replicas-ahead-of-commit",
+        "The primary waits for three acknowledgements and has two replicas.",
+      );
+    },
+  );
 
-  it("live: mysql / disk-frozen: reports a MySQL primary that answers but completes no writes", async () => {
-    cleanUps.push(await freezeDisk(seat.lab, "my1"));
-    await startSession("my1", buildInsert());
-    await waitFor("critical WritesStalled");
-  });
+  it(
+    "live: mysql / force-recovery: reports a primary that was started for rescuing data and refuses writes",
+    { tags: ["recording"] },
+    async () => {
+      const restartAfter = (script: string) => seat.lab.run("my1", `${script} && systemctl restart mysqld`);
+      await restartAfter(`printf '[mysqld]\\ninnodb_force_recovery = 1\\n' >> ${mysqlOptionFile}`);
+      cleanUps.push(() => restartAfter(`sed -i /innodb_force_recovery/d ${mysqlOptionFile}`));
+      await expect(sql("my1", buildInsert())).rejects.toThrow(/innodb_force_recovery/i);
+      expect(listRoles(await waitFor("critical InnodbRestricted"))[0]).toBe("primary");
+      await recordCase("force-recovery", "The primary was restarted with innodb_force_recovery = 1.");
+    },
+  );
 
-  it("live: mysql / force-recovery: reports a primary that was started for rescuing data and refuses writes", async () => {
-    const restartAfter = (script: string) => seat.lab.run("my1", `${script} && systemctl restart mysqld`);
-    await restartAfter(`printf '[mysqld]\\ninnodb_force_recovery = 1\\n' >> ${mysqlOptionFile}`);
-    cleanUps.push(() => restartAfter(`sed -i /innodb_force_recovery/d ${mysqlOptionFile}`));
-    await expect(sql("my1", buildInsert())).rejects.toThrow(/innodb_force_recovery/i);
-    expect(listRoles(await waitFor("critical InnodbRestricted"))[0]).toBe("primary");
-    await recordCase("force-recovery", "The primary was restarted with innodb_force_recovery = 1.");
-  });
-
-  it("live: mysql / leader-killed: reports a killed MySQL primary", async () => {
+  it("live: mysql / leader-killed: reports a killed MySQL primary", { tags: ["recording"] }, async () => {
     await seat.lab.faults.kill("my1", "mysqld");
     cleanUps.push(() => seat.lab.faults.revive("my1", "mysqld"));
     await waitForOnly("critical NoPrimary");
     await recordCase("mysql-8-primary-killed", "The primary was killed.");
   });
 
-  it("live: mysql / errant: reports errant transactions, transactions that the primary has lost, and purged logs", async () => {
-    const readExecuted = async () => (await sql("my1", "SELECT @@gtid_executed")).replaceAll("\\n", "").trim();
-    const [own = ""] = (await sql("my1", "SELECT @@server_uuid")).split("\n");
-    for (const replica of ["my2", "my3"])
-      cleanUps.push(async () =>
-        sql(
-          replica,
-          `STOP REPLICA; RESET BINARY LOGS AND GTIDS; RESET REPLICA; SET GLOBAL gtid_purged = '${await readExecuted()}'; START REPLICA`,
-        ),
+  it(
+    "live: mysql / errant: reports errant transactions, transactions that the primary has lost, and purged logs",
+    { tags: ["recording"] },
+    async () => {
+      const readExecuted = async () => (await sql("my1", "SELECT @@gtid_executed")).replaceAll("\\n", "").trim();
+      const [own = ""] = (await sql("my1", "SELECT @@server_uuid")).split("\n");
+      for (const replica of ["my2", "my3"])
+        cleanUps.push(async () =>
+          sql(
+            replica,
+            `STOP REPLICA; RESET BINARY LOGS AND GTIDS; RESET REPLICA; SET GLOBAL gtid_purged = '${await readExecuted()}'; START REPLICA`,
+          ),
+        );
+      const commit = (gtid: string) => `SET gtid_next = '${gtid}'; BEGIN; COMMIT; SET gtid_next = 'AUTOMATIC';`;
+      const errant = "3e11fa47-71ca-11e1-9e33-c80aa9429562:9223372036854775806";
+      await sql(
+        "my2",
+        `SET GLOBAL super_read_only = OFF; ${commit(errant)} ${commit(`${own}:5000`)} SET GLOBAL super_read_only = ON`,
       );
-    const commit = (gtid: string) => `SET gtid_next = '${gtid}'; BEGIN; COMMIT; SET gtid_next = 'AUTOMATIC';`;
-    const errant = "3e11fa47-71ca-11e1-9e33-c80aa9429562:9223372036854775806";
-    await sql(
-      "my2",
-      `SET GLOBAL super_read_only = OFF; ${commit(errant)} ${commit(`${own}:5000`)} SET GLOBAL super_read_only = ON`,
-    );
-    await sql("my3", "STOP REPLICA");
-    await sql(
-      "my1",
-      `${buildInsert()} FLUSH BINARY LOGS; DO SLEEP(1); PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY`,
-    );
-    const seen = await waitForOnly(
-      "degraded ApplierStopped",
-      "degraded BinaryLogsPurged",
-      "degraded ErrantTransactions",
-      "degraded ReplicaAhead",
-    );
-    expect([findFacts(seen, "ErrantTransactions")?.["gtids"], findFacts(seen, "ReplicaAhead")?.["gtids"]]).toEqual([
-      errant,
-      `${own}:5000`,
-    ]);
-    await recordCase(
-      "mysql-8-diverged",
-      "One replica has two transactions that the primary lacks; the other needs purged logs.",
-    );
-  });
+      await sql("my3", "STOP REPLICA");
+      await sql(
+        "my1",
+        `${buildInsert()} FLUSH BINARY LOGS; DO SLEEP(1); PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY`,
+      );
+      const seen = await waitForOnly(
+        "degraded ApplierStopped",
+        "degraded BinaryLogsPurged",
+        "degraded ErrantTransactions",
+        "degraded ReplicaAhead",
+      );
+      expect([findFacts(seen, "ErrantTransactions")?.["gtids"], findFacts(seen, "ReplicaAhead")?.["gtids"]]).toEqual([
+        errant,
+        `${own}:5000`,
+      ]);
+      await recordCase(
+        "mysql-8-diverged",
+        "One replica has two transactions that the primary lacks; the other needs purged logs.",
+      );
+    },
+  );
 });

@@ -108,14 +108,18 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     expect(await seat.console.explained()).toEqual(expect.arrayContaining(["mysql/log.link-lost", "mysql/log.ready"]));
   });
 
-  it("live: mysql / leader-hung: does not believe the replicas of a frozen primary that their lag is 0", async () => {
-    await seat.lab.faults.hang("ma1", service);
-    cleanUps.push(() => seat.lab.faults.resume("ma1", service));
-    const seen = await waitForOnly("critical NoPrimary");
-    expect(await seat.lab.run("ma2", "mysql -e 'SHOW SLAVE STATUS\\G'")).toContain("Seconds_Behind_Master: 0");
-    expect([listRoles(seen)[0], ...listFigures(seen, "lagTime")]).toEqual(["hung", "missing", "missing", "missing"]);
-    await recordCase("leader-hung", "The primary was stopped by SIGSTOP.");
-  });
+  it(
+    "live: mysql / leader-hung: does not believe the replicas of a frozen primary that their lag is 0",
+    { tags: ["recording"] },
+    async () => {
+      await seat.lab.faults.hang("ma1", service);
+      cleanUps.push(() => seat.lab.faults.resume("ma1", service));
+      const seen = await waitForOnly("critical NoPrimary");
+      expect(await seat.lab.run("ma2", "mysql -e 'SHOW SLAVE STATUS\\G'")).toContain("Seconds_Behind_Master: 0");
+      expect([listRoles(seen)[0], ...listFigures(seen, "lagTime")]).toEqual(["hung", "missing", "missing", "missing"]);
+      await recordCase("leader-hung", "The primary was stopped by SIGSTOP.");
+    },
+  );
 
   it("live: mysql / member-killed: reports a stopped replica, and finds its cluster while it is down", async () => {
     await kill("ma3");
@@ -126,28 +130,39 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     expect(problems.map(({ code }) => code)).toEqual(["mysql/found-stopped", "mysql/login-guessed"]);
   });
 
-  it("live: mysql / host-gone: reports a replica on a powered-off host as unreadable, not as stopped", async () => {
-    // After the previous crash, relay-log.info can still name a deleted file, and a second crash would stop replication.
-    await sql("ma3", "STOP SLAVE; START SLAVE");
-    await seat.lab.faults.switchOff("ma3");
-    cleanUps.push(() => seat.lab.faults.switchOn("ma3"));
-    expect(listRoles(await waitFor("unknown ServerNotRead"))).toEqual(["primary", "replica", "missing"]);
-    await recordCase("one-node-silent", "The host of one replica was switched off.");
-  });
+  it(
+    "live: mysql / host-gone: reports a replica on a powered-off host as unreadable, not as stopped",
+    { tags: ["recording"] },
+    async () => {
+      // After the previous crash, relay-log.info can still name a deleted file, and a second crash would stop replication.
+      await sql("ma3", "STOP SLAVE; START SLAVE");
+      await seat.lab.faults.switchOff("ma3");
+      cleanUps.push(() => seat.lab.faults.switchOn("ma3"));
+      expect(listRoles(await waitFor("unknown ServerNotRead"))).toEqual(["primary", "replica", "missing"]);
+      await recordCase("one-node-silent", "The host of one replica was switched off.");
+    },
+  );
 
-  it("live: mysql / threads: reports a stopped receiver, and an applier that failed", async () => {
-    await change("ma2", "STOP SLAVE IO_THREAD", "START SLAVE");
-    await sql("ma3", `SET sql_log_bin = 0; ${buildInsertRowsSql(rowCount + 1)}`);
-    const conflict = rowCount + 1;
-    cleanUps.push(() => sql("ma3", `SET sql_log_bin = 0; DELETE FROM lab.t WHERE n = ${conflict}; START SLAVE`));
-    await write(4);
-    const seen = await waitForOnly("degraded ApplierStopped", "degraded ReceiverStopped");
-    expect(findFacts(seen, "ApplierStopped")?.["error"]).toMatch(/^1062: /);
-    expect(listFigures(seen, "lagTransactions")).toEqual(["none", 4, 4]);
-    await recordCase("threads-stopped", "One replica's receiver was stopped; the other's applier met a duplicate key.");
-  });
+  it(
+    "live: mysql / threads: reports a stopped receiver, and an applier that failed",
+    { tags: ["recording"] },
+    async () => {
+      await change("ma2", "STOP SLAVE IO_THREAD", "START SLAVE");
+      await sql("ma3", `SET sql_log_bin = 0; ${buildInsertRowsSql(rowCount + 1)}`);
+      const conflict = rowCount + 1;
+      cleanUps.push(() => sql("ma3", `SET sql_log_bin = 0; DELETE FROM lab.t WHERE n = ${conflict}; START SLAVE`));
+      await write(4);
+      const seen = await waitForOnly("degraded ApplierStopped", "degraded ReceiverStopped");
+      expect(findFacts(seen, "ApplierStopped")?.["error"]).toMatch(/^1062: /);
+      expect(listFigures(seen, "lagTransactions")).toEqual(["none", 4, 4]);
+      await recordCase(
+        "threads-stopped",
+        "One replica's receiver was stopped; the other's applier met a duplicate key.",
+      );
+    },
+  );
 
-  it("live: mysql / lag: reports an applier that waits for a lock", async () => {
+  it("live: mysql / lag: reports an applier that waits for a lock", { tags: ["recording"] }, async () => {
     await startSession("ma2", "LOCK TABLES lab.t READ; DO SLEEP(50)");
     await pause(500);
     await sql("ma1", `SET timestamp = UNIX_TIMESTAMP() - 40; ${buildInsert()}`);
@@ -155,38 +170,46 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await recordCase("replica-lagging", "A table lock on one replica holds up its applier.");
   });
 
-  it("live: mysql / minority-partition: reports a replica that says it is connected but receives nothing", async () => {
-    await seat.lab.faults.partition(["ma1"], ["ma3"]);
-    cleanUps.push(async () => {
-      await seat.lab.faults.healPartitions();
-      await sql("ma3", "STOP SLAVE; START SLAVE");
-    });
-    await write();
-    expect(listFigures(await waitForOnly("degraded ReplicaSilent"), "lagTime")[2]).toBeGreaterThan(0);
-    await recordCase("replica-silent", "Packets between the primary and one replica are dropped.");
-  });
+  it(
+    "live: mysql / minority-partition: reports a replica that says it is connected but receives nothing",
+    { tags: ["recording"] },
+    async () => {
+      await seat.lab.faults.partition(["ma1"], ["ma3"]);
+      cleanUps.push(async () => {
+        await seat.lab.faults.healPartitions();
+        await sql("ma3", "STOP SLAVE; START SLAVE");
+      });
+      await write();
+      expect(listFigures(await waitForOnly("degraded ReplicaSilent"), "lagTime")[2]).toBeGreaterThan(0);
+      await recordCase("replica-silent", "Packets between the primary and one replica are dropped.");
+    },
+  );
 
-  it("live: mysql / semi-sync: reports missing replicas, hanging commits, and the silent fallback", async () => {
-    await setGlobal("ma1", "rpl_semi_sync_master_timeout", 3_600_000, 10_000);
-    const setAcknowledging = (value: string) =>
-      `STOP SLAVE; SET GLOBAL rpl_semi_sync_slave_enabled = ${value}; START SLAVE`;
-    for (const replica of ["ma2", "ma3"]) await change(replica, setAcknowledging("OFF"), setAcknowledging("ON"));
-    await waitForOnly("critical SemiSyncReplicasMissing");
-    await startSession("ma1", buildInsert());
-    // The replicas already have the transaction that the primary has not committed.
-    await waitForOnly("critical CommitsHang");
-    await recordCase("commits-hang", "No replica acknowledges, and a commit waits.");
-    await sql(
-      "ma1",
-      "SET GLOBAL rpl_semi_sync_master_timeout = 100; SET GLOBAL rpl_semi_sync_master_enabled = OFF; SET GLOBAL rpl_semi_sync_master_enabled = ON",
-    );
-    await write();
-    await waitForOnly("degraded SemiSyncFellBack");
-    await recordCase("semi-sync-fell-back", "No replica acknowledged a commit within the timeout.");
-    cleanUps.unshift(() => write());
-  });
+  it(
+    "live: mysql / semi-sync: reports missing replicas, hanging commits, and the silent fallback",
+    { tags: ["recording"] },
+    async () => {
+      await setGlobal("ma1", "rpl_semi_sync_master_timeout", 3_600_000, 10_000);
+      const setAcknowledging = (value: string) =>
+        `STOP SLAVE; SET GLOBAL rpl_semi_sync_slave_enabled = ${value}; START SLAVE`;
+      for (const replica of ["ma2", "ma3"]) await change(replica, setAcknowledging("OFF"), setAcknowledging("ON"));
+      await waitForOnly("critical SemiSyncReplicasMissing");
+      await startSession("ma1", buildInsert());
+      // The replicas already have the transaction that the primary has not committed.
+      await waitForOnly("critical CommitsHang");
+      await recordCase("commits-hang", "No replica acknowledges, and a commit waits.");
+      await sql(
+        "ma1",
+        "SET GLOBAL rpl_semi_sync_master_timeout = 100; SET GLOBAL rpl_semi_sync_master_enabled = OFF; SET GLOBAL rpl_semi_sync_master_enabled = ON",
+      );
+      await write();
+      await waitForOnly("degraded SemiSyncFellBack");
+      await recordCase("semi-sync-fell-back", "No replica acknowledged a commit within the timeout.");
+      cleanUps.unshift(() => write());
+    },
+  );
 
-  it("live: mysql / errant: reports a transaction that was written on a replica", async () => {
+  it("live: mysql / errant: reports a transaction that was written on a replica", { tags: ["recording"] }, async () => {
     await change(
       "ma3",
       `SET gtid_domain_id = 9; ${buildInsertRowsSql(900_000)}`,
@@ -225,7 +248,7 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await recordCase("risky-settings", "Eight settings were changed, none of which stops replication.");
   });
 
-  it("live: mysql / same-id: reports two replicas with one server ID", async () => {
+  it("live: mysql / same-id: reports two replicas with one server ID", { tags: ["recording"] }, async () => {
     await change(
       "ma3",
       "STOP SLAVE; SET GLOBAL server_id = 172",
@@ -235,7 +258,7 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await recordCase("duplicate-server-id", "A replica whose threads are stopped has the server_id of the other.");
   });
 
-  it("live: mysql / cascade: is green for a chain, and finds it from its end", async () => {
+  it("live: mysql / cascade: is green for a chain, and finds it from its end", { tags: ["recording"] }, async () => {
     await change("ma3", buildFollow("ma2"), buildFollow("ma1"));
     await write();
     await seat.console.until((seen) => isHealthy(seen) && listFigures(seen, "lagTransactions").join() === "none,0,0");
@@ -244,22 +267,26 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     expect(clusters.map(({ members }) => members.length)).toEqual([3]);
   });
 
-  it("live: mysql / ring: tells a standby master from a second writer and from a leftover source", async () => {
-    await change(
-      "ma1",
-      `SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; ${buildFollow("ma2")}`,
-      "STOP SLAVE; RESET SLAVE ALL",
-    );
-    expect(listRoles(await seat.console.until(isHealthy))).toEqual(["primary", "replica", "replica"]);
-    await recordCase("healthy-ring", "The primary also replicates from one of its read-only replicas.");
-    await setGlobal("ma2", "read_only", "OFF", "ON");
-    await waitFor("watch WritableRing");
-    await recordCase("writable-ring", "Two servers replicate from each other, and both are writable.");
-    await sql("ma2", "SET GLOBAL read_only = ON");
-    await sql("ma1", "STOP SLAVE");
-    await waitForOnly("watch PrimaryHasSource");
-    await recordCase("primary-has-source", "The primary has a stopped channel to one of its replicas.");
-  });
+  it(
+    "live: mysql / ring: tells a standby master from a second writer and from a leftover source",
+    { tags: ["recording"] },
+    async () => {
+      await change(
+        "ma1",
+        `SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; ${buildFollow("ma2")}`,
+        "STOP SLAVE; RESET SLAVE ALL",
+      );
+      expect(listRoles(await seat.console.until(isHealthy))).toEqual(["primary", "replica", "replica"]);
+      await recordCase("healthy-ring", "The primary also replicates from one of its read-only replicas.");
+      await setGlobal("ma2", "read_only", "OFF", "ON");
+      await waitFor("watch WritableRing");
+      await recordCase("writable-ring", "Two servers replicate from each other, and both are writable.");
+      await sql("ma2", "SET GLOBAL read_only = ON");
+      await sql("ma1", "STOP SLAVE");
+      await waitForOnly("watch PrimaryHasSource");
+      await recordCase("primary-has-source", "The primary has a stopped channel to one of its replicas.");
+    },
+  );
 
   it("live: mysql / split-view: reports a detached replica, a second primary, and a primary that is read-only", async () => {
     await change("ma3", "STOP SLAVE; RESET SLAVE ALL", `SET GLOBAL read_only = ON; ${buildFollow("ma1")}`);
@@ -276,13 +303,17 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await recordCase("primary-read-only", "The primary was made read-only.");
   });
 
-  it("live: mysql / writes-locked: reports a backup lock that blocks the primary's writes", async () => {
-    await startSession("ma1", "FLUSH TABLES WITH READ LOCK; DO SLEEP(100)");
-    await pause(500);
-    await startSession("ma1", buildInsert());
-    await waitForOnly("critical WritesLocked");
-    await recordCase("writes-locked", "A session holds FLUSH TABLES WITH READ LOCK on the primary.");
-  });
+  it(
+    "live: mysql / writes-locked: reports a backup lock that blocks the primary's writes",
+    { tags: ["recording"] },
+    async () => {
+      await startSession("ma1", "FLUSH TABLES WITH READ LOCK; DO SLEEP(100)");
+      await pause(500);
+      await startSession("ma1", buildInsert());
+      await waitForOnly("critical WritesLocked");
+      await recordCase("writes-locked", "A session holds FLUSH TABLES WITH READ LOCK on the primary.");
+    },
+  );
 
   it("live: mysql / disk-frozen: reports a primary that answers but completes no writes, and leaks no connection", async () => {
     cleanUps.push(await freezeDisk(seat.lab, "ma1"));
@@ -293,12 +324,16 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await recordCase("writes-stalled", "The primary's file system is frozen.");
   });
 
-  it("live: mysql / connections: reports a server that is near its connection limit", async () => {
-    await setGlobal("ma3", "max_connections", 10, 151);
-    for (let count = 0; count < 7; count += 1) await startSession("ma3", "DO SLEEP(20)");
-    await waitForOnly("watch ConnectionsNearLimit", "watch SuccessorDiffers");
-    await recordCase("connections-near-limit", "Seven clients are connected to a replica that allows ten.");
-  });
+  it(
+    "live: mysql / connections: reports a server that is near its connection limit",
+    { tags: ["recording"] },
+    async () => {
+      await setGlobal("ma3", "max_connections", 10, 151);
+      for (let count = 0; count < 7; count += 1) await startSession("ma3", "DO SLEEP(20)");
+      await waitForOnly("watch ConnectionsNearLimit", "watch SuccessorDiffers");
+      await recordCase("connections-near-limit", "Seven clients are connected to a replica that allows ten.");
+    },
+  );
 
   it("live: mysql / logins: works through sudo and with a password, and names the privileges that an account lacks", async () => {
     const admin = openLabConsole(seat.lab.adminSshConfigPath, "few-rights");
@@ -324,20 +359,26 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
     await admin.until(isHealthy);
   });
 
-  it("live: mysql / logs-purged: reports a replica whose source has purged the logs that it needs", async () => {
-    await sql("ma3", "STOP SLAVE");
-    cleanUps.push(async () => {
-      const position = (await sql("ma1", "SELECT @@gtid_binlog_pos")).trim();
-      await sql("ma3", `STOP SLAVE; SET GLOBAL gtid_slave_pos = '${position}'; START SLAVE`);
-    });
-    await sql("ma1", `${buildInsert()} FLUSH BINARY LOGS; ${buildInsert()} FLUSH BINARY LOGS`);
-    await expect
-      .poll(() => sql("ma1", "PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY; SHOW BINARY LOGS"), { timeout: 30_000 })
-      .toMatch(/^[^\n]+\n$/);
-    await sql("ma3", "START SLAVE");
-    await waitForOnly("degraded BinaryLogsPurged");
-    await recordCase("logs-purged", "The primary purged binary logs that a stopped replica had not read.");
-  });
+  it(
+    "live: mysql / logs-purged: reports a replica whose source has purged the logs that it needs",
+    { tags: ["recording"] },
+    async () => {
+      await sql("ma3", "STOP SLAVE");
+      cleanUps.push(async () => {
+        const position = (await sql("ma1", "SELECT @@gtid_binlog_pos")).trim();
+        await sql("ma3", `STOP SLAVE; SET GLOBAL gtid_slave_pos = '${position}'; START SLAVE`);
+      });
+      await sql("ma1", `${buildInsert()} FLUSH BINARY LOGS; ${buildInsert()} FLUSH BINARY LOGS`);
+      await expect
+        .poll(() => sql("ma1", "PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY; SHOW BINARY LOGS"), {
+          timeout: 30_000,
+        })
+        .toMatch(/^[^\n]+\n$/);
+      await sql("ma3", "START SLAVE");
+      await waitForOnly("degraded BinaryLogsPurged");
+      await recordCase("logs-purged", "The primary purged binary logs that a stopped replica had not read.");
+    },
+  );
 
   it("live: mysql / instances: tells apart several servers on one host, started by mariadbd-safe and by hand", async () => {
     const buildSetup = (port: number, start: string, option: string) => `mkdir -p /srv/${port} && cd /srv/${port} &&

@@ -22,7 +22,7 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("PostgreSQL on a fr
     for (const command of [
       ["status", "c"],
       ["may-stop", "p2"],
-      ["doctor", "c"],
+      ["readiness", "recoveries", "c"],
     ])
       expect(await printedBy(...command, "--json")).toContain("postgresql/WritesStalled");
   });

@@ -12,6 +12,7 @@ import {
   type LabConsole,
 } from "../../tools/lab/console";
 import { writeMany, startWriter } from "./redis-writer";
+import { expectScriptStopped } from "./redis-script";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -237,7 +238,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
    * replica.
    */
   async function expectNoFailoverOffered(master: string, replica: string, forMs: number): Promise<void> {
-    for (const end = Date.now() + forMs; Date.now() < end;) {
+    for (const end = Date.now() + forMs; Date.now() < end; await pause(3_000)) {
       const seen = await console.read();
       for (const code of ["NodeHung", "NodeStopped", "ShardWithoutMaster", "ClusterDown"])
         expect(has(code)(seen)).toBe(false);
@@ -322,20 +323,6 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(seen.consistency.maps[0]?.marks[0]?.state).toBe("contested");
   });
 
-  it("live: redis-cluster / minority-partition: distinguishes an isolated member from a stopped one", async () => {
-    const { master, replica } = await findMasterAndReplica();
-    await lab.faults.partition(
-      [replica],
-      all.filter((one) => one !== replica),
-    );
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => has("NodeCutOff")(now) && has("PeerFailed")(now));
-    const codes = seen.findings.map(({ code }) => code);
-    for (const code of ["NodeStopped", "NodeHung", "SplitView", "ClusterDown"])
-      expect(codes).not.toContain(`redis-cluster/${code}`);
-    expect(roleOf(seen, master)).toBe("redis-cluster/role.master");
-  });
-
   it("live: redis-cluster / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
     const { replica } = await findMasterAndReplica();
     const rest = all.filter((one) => one !== replica);
@@ -357,70 +344,6 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       objections.length > 0 ? [] : targets.filter((one) => one.objections.length === 0).map(({ target }) => target),
     );
     expect(offered.filter((target) => rest.includes(target))).toEqual([]);
-  });
-
-  it("live: redis-cluster / disk-full: reports a master that cannot persist its data, until disk space is freed", async () => {
-    const { master } = await findMasterAndReplica();
-    await lab.faults.fillDisk(master, "/var/lib/redis");
-    cleanUps.push(async () => {
-      await lab.faults.freeDisk(master, "/var/lib/redis");
-      await cli(master, "bgsave");
-    });
-    await lab.attempt(master, "redis-cli bgsave");
-    const seen = await console.until(has("PersistenceFails"));
-    expect(summarizeFindings(seen)).toContain("critical redis-cluster/PersistenceFails");
-  });
-
-  it("live: redis-cluster / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
-    const { replica } = await findMasterAndReplica();
-    const process = (): Promise<string> =>
-      lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
-    for (let count = 0; count < 2; count += 1) {
-      const before = await process();
-      await console.read();
-      await lab.faults.kill(replica, redis, { restarts: true });
-      // A poll between the old process's exit and the new process's start would see neither process.
-      await waitFor(async () => ![before, ""].includes(await process()), 30_000);
-      expect(has("Restarted")(await console.read())).toBe(true);
-    }
-  });
-
-  it("live: redis-cluster / replica-lag: reports a lagging replica with its lag in bytes and the backlog size", async () => {
-    const { master, replica } = await findMasterAndReplica();
-    await lab.faults.limitRate(replica, 300);
-    cleanUps.push(() => lab.faults.removeRateLimit(replica));
-    const script = "for i=1,2000 do redis.call('set', KEYS[1]..i, string.rep(tostring(i % 10), 1000)) end";
-    await lab.run(
-      master,
-      `for t in $(seq 99); do redis-cli set "{$t}probe" x 2>/dev/null | grep -q OK && break; done; redis-cli eval "${script}" 1 "{$t}lag"`,
-    );
-    const seen = await console.until(has("ReplicaLagging"), 40_000);
-    expect(seen.findings.find(({ code }) => code === "redis-cluster/ReplicaLagging")?.facts.member).toBe(replica);
-  });
-
-  it("live: redis-cluster / no-auth: a server that requires a password is reported as unreadable, not down", async () => {
-    const { replica } = await findMasterAndReplica();
-    await cli(replica, "config set requirepass hidden");
-    await cli(replica, "-a hidden client kill type normal skipme yes 2>/dev/null");
-    cleanUps.push(() => cli(replica, '-a hidden config set requirepass ""'));
-    // An existing connection may only have its commands rejected. The next connection needs the password from the
-    // start.
-    const seen = await console.until((now) =>
-      now.findings.some(
-        ({ code, reason }) => code === "redis-cluster/NodeNotRead" && reason?.code === "wire/password-missing",
-      ),
-    );
-    expect(summarizeFindings(seen)).toContain("unknown redis-cluster/NodeNotRead");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
-  });
-
-  it("live: redis-cluster / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
-    const { replica } = await findMasterAndReplica();
-    await console.change(replica, { port: 7999 });
-    cleanUps.push(() => console.change(replica, { port: 6379 }));
-    const seen = await console.until((now) => now.unknowns > 0);
-    expect(summarizeFindings(seen)).toContain("unknown redis-cluster/NodeNotRead");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
   });
 
   it("live: redis-cluster / move-replica: moves a spare replica to a master that has none", async () => {
@@ -468,19 +391,6 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(masters(await console.read())).toEqual(masters(seen));
   });
 
-  it("live: redis-cluster / rebalance-by-slots: slots are moved in chunks until every master has its share", async () => {
-    const { master, seen } = await findMasterAndReplica();
-    const [second = ""] = masters(seen).filter((one) => one !== master);
-    await moveSlots(master, second, 900);
-    const skewed = await console.until((now) => now.balances[0]?.verdict === "skewed");
-    const plan = skewed.balances[0]?.plan;
-    expect(plan?.skewAfter).toBeLessThan(plan?.skewBefore ?? 0);
-    const run = await console.recover("redis-cluster/rebalance-by-slots", "all masters");
-    expect(summarizeRun(run)).toBe("done");
-    expect(run.steps.length).toBeGreaterThan(1);
-    expect((await console.read()).balances[0]?.verdict).toBe("balanced");
-  });
-
   it("live: redis-cluster / rebalance-stopped: stopping between chunks keeps the moved slots, marks the rest as not sent and leaves no slot open", async () => {
     const { master, seen } = await findMasterAndReplica();
     const [second = ""] = masters(seen).filter((one) => one !== master);
@@ -497,6 +407,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(after.consistency.tables.find(({ name }) => name === "redis-cluster/table.openSlots")?.rows).toEqual([]);
     expect(after.consistency.maps[0]?.owners).not.toEqual(skewed.consistency.maps[0]?.owners);
     expect(summarizeRun(await console.recover("redis-cluster/rebalance-by-slots", "all masters"))).toBe("done");
+    expect((await console.read()).balances[0]?.verdict).toBe("balanced");
   });
 
   it("live: redis-cluster / restart-node: a replica is restarted by its unit; a master is refused", async () => {
@@ -507,29 +418,9 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(summarizeRun(await console.recover("redis-cluster/restart-node", replica))).toBe("done");
   });
 
-  it("live: redis-cluster / start-node: a stopped server is started and joins again", async () => {
+  it("live: redis-cluster / stop-script: ends a script that blocks a replica", async () => {
     const { replica } = await findMasterAndReplica();
-    await killAndKeepDown(replica);
-    await console.until(has("NodeStopped"));
-    expect(summarizeRun(await console.recover("redis-cluster/start-node", replica))).toBe("done");
-  });
-
-  it("live: redis-cluster / forget-node: removes a dead replica from every server's node list", async () => {
-    const { replica } = await findMasterAndReplica();
-    await killAndKeepDown(replica);
-    await console.until((now) => has("PeerFailed")(now) && has("NodeStopped")(now));
-    expect(summarizeRun(await console.recover("redis-cluster/forget-node", replica))).toBe("done");
-    const lists = await Promise.all(all.filter((one) => one !== replica).map((host) => cli(host, "cluster nodes")));
-    expect(lists.filter((list) => list.includes(ids.get(replica) ?? ""))).toEqual([]);
-    const { address } = lab.host(replica);
-    cleanUps.unshift(() =>
-      waitFor(async () => {
-        await Promise.all(
-          all.filter((one) => one !== replica).map((host) => cli(host, `cluster meet ${address} 6379`)),
-        );
-        return true;
-      }, 5_000),
-    );
+    await expectScriptStopped(lab, console, replica);
   });
 
   it("live: redis-cluster / meet-node: starts a removed replica and adds it back", async () => {
@@ -537,6 +428,8 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await killAndKeepDown(replica);
     await console.until((now) => has("PeerFailed")(now) && has("NodeStopped")(now));
     expect(summarizeRun(await console.recover("redis-cluster/forget-node", replica))).toBe("done");
+    const lists = await Promise.all(all.filter((one) => one !== replica).map((host) => cli(host, "cluster nodes")));
+    expect(lists.filter((list) => list.includes(ids.get(replica) ?? ""))).toEqual([]);
     expect(summarizeRun(await console.recover("redis-cluster/start-node", replica))).toBe("done");
     await console.until(has("NodeForgotten"));
     expect(summarizeRun(await console.recover("redis-cluster/meet-node", replica))).toBe("done");

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { findSavedWrites } from "../../contract/logic/saved-writes";
 import type { Assessment } from "../../contract/model/assessment";
 import { redisReplicationEngine } from "../../main/engine/redis-replication";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
@@ -13,6 +14,7 @@ import {
 } from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { startLedger } from "./redis-ledger";
+import { expectScriptStopped } from "./redis-script";
 
 const why = checkLabRequirements();
 const service = "redis-server";
@@ -165,6 +167,9 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     expect(listAvailableTargets(split, qualify("fence"))[0]).toBe(first);
     await recover("fence", first);
     expect(await cli(first, "get only-here")).toBe("x\n");
+    const save = await console.recover(qualify("save-lost-writes"), first);
+    expect(summarizeRun(save)).toBe("done");
+    await lab.run(first, `zgrep -q only-here ${findSavedWrites([save], first).facts.path}`);
     await recover("rejoin", first);
   });
 
@@ -176,38 +181,46 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     await recover("rejoin", first);
   });
 
-  it("live: redis-replication / B: reports an unmonitored replica, disabled persistence and unpromotable replicas", async () => {
-    const { master, first, second } = await findRoles();
-    const options = `--port 6390 --daemonize yes --dir /tmp --replicaof ${lab.host(master).address} 6379`;
-    await lab.run(first, `redis-server ${options} >/dev/null`);
-    cleanUps.push(() => cli(first, "-p 6390 shutdown nosave"));
-    await cli(master, "config set save ''");
-    cleanUps.push(() => cli(master, "config set save '3600 1'"));
-    for (const host of [first, second]) {
-      await cli(host, "config set replica-priority 0");
-      cleanUps.push(() => cli(host, "config set replica-priority 100"));
-    }
-    for (const name of ["MemberNotMonitored", "NoCandidate", "MasterWithoutPersistence"]) await waitForFinding(name);
-    await recordCase(
-      "risky-settings",
-      "A third replica was started, save points were removed, and priorities set to 0.",
-    );
-    expect(await plan("switchover", first)).toMatchObject(refusal("priority-zero"));
-  });
+  it(
+    "live: redis-replication / B: reports an unmonitored replica, disabled persistence and unpromotable replicas",
+    { tags: ["recording"] },
+    async () => {
+      const { master, first, second } = await findRoles();
+      const options = `--port 6390 --daemonize yes --dir /tmp --replicaof ${lab.host(master).address} 6379`;
+      await lab.run(first, `redis-server ${options} >/dev/null`);
+      cleanUps.push(() => cli(first, "-p 6390 shutdown nosave"));
+      await cli(master, "config set save ''");
+      cleanUps.push(() => cli(master, "config set save '3600 1'"));
+      for (const host of [first, second]) {
+        await cli(host, "config set replica-priority 0");
+        cleanUps.push(() => cli(host, "config set replica-priority 100"));
+      }
+      for (const name of ["MemberNotMonitored", "NoCandidate", "MasterWithoutPersistence"]) await waitForFinding(name);
+      await recordCase(
+        "risky-settings",
+        "A third replica was started, save points were removed, and priorities set to 0.",
+      );
+      expect(await plan("switchover", first)).toMatchObject(refusal("priority-zero"));
+    },
+  );
 
-  it("live: redis-replication / B: only removes its start check once a sentinel manages the servers", async () => {
-    const { master, first } = await findRoles();
-    await lab.run(
-      first,
-      `echo 'sentinel monitor late ${lab.host(master).address} 6379 1' > /tmp/late.conf
+  it(
+    "live: redis-replication / B: only removes its start check once a sentinel manages the servers",
+    { tags: ["recording"] },
+    async () => {
+      const { master, first } = await findRoles();
+      await lab.run(
+        first,
+        `echo 'sentinel monitor late ${lab.host(master).address} 6379 1' > /tmp/late.conf
 redis-server /tmp/late.conf --sentinel --daemonize yes --dir /tmp >/dev/null`,
-    );
-    cleanUps.push(() => cli(first, "-p 26379 shutdown"));
-    const managed = await waitForFinding("ManagedBySentinel");
-    await recordCase("sentinel-added", "A sentinel was started after the cluster had been added.");
-    const open = managed.recoveries.filter(({ action }) => listAvailableTargets(managed, action).length > 0);
-    expect(open.map(({ action }) => action)).toEqual([qualify("remove-start-check")]);
-  });
+      );
+      cleanUps.push(() => cli(first, "-p 26379 shutdown"));
+      const managed = await waitForFinding("ManagedBySentinel");
+      await recordCase("sentinel-added", "A sentinel was started after the cluster had been added.");
+      const open = managed.recoveries.filter(({ action }) => listAvailableTargets(managed, action).length > 0);
+      expect(open.map(({ action }) => action)).toEqual([qualify("remove-start-check")]);
+    },
+  );
 
   it("live: redis-replication / rolling-restart: restarts every server and loses no write", async () => {
     const { second } = await findRoles();
@@ -220,6 +233,11 @@ redis-server /tmp/late.conf --sentinel --daemonize yes --dir /tmp >/dev/null`,
     const { master, first } = await findRoles();
     expect(await plan("restart-server", master)).toMatchObject(refusal("switch-over-first"));
     await recover("restart-server", first);
+  });
+
+  it("live: redis-replication / stop-script: ends a script that blocks a replica", async () => {
+    const { first } = await findRoles();
+    await expectScriptStopped(lab, console, first);
   });
 
   it("live: redis-replication / G: explains promotions and restarts in the logs", async () => {

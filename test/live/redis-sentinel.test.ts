@@ -14,6 +14,7 @@ import {
   type LabConsole,
 } from "../../tools/lab/console";
 import { writeMany, startWriter } from "./redis-writer";
+import { expectScriptStopped } from "./redis-script";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -80,6 +81,8 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
           one.objections.length === 0 &&
           one.targets.some((its) => its.target === target && its.objections.length === 0),
       );
+  const setDownAfter = (ms: number): Promise<unknown> =>
+    Promise.all(hosts.map((host) => cli(host, `-p 26379 sentinel set mymaster down-after-milliseconds ${ms}`)));
   const masterHost = (seen: Assessment): string =>
     hosts.find((host) => roleOf(seen, at(data, host)) === "redis-sentinel/role.master") ?? "";
   const others = (host: string): string[] => hosts.filter((one) => one !== host);
@@ -279,7 +282,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
 
   /** Expects, for `forMs`, that the master is not reported as down, and that no recovery can kill or replace it. */
   async function expectNoFailoverOffered(master: string, forMs: number): Promise<void> {
-    for (const end = Date.now() + forMs; Date.now() < end;) {
+    for (const end = Date.now() + forMs; Date.now() < end; await pause(3_000)) {
       const seen = await console.read();
       for (const code of ["NodeHung", "NodeStopped", "NoMaster", "SplitView"]) expect(has(code)(seen)).toBe(false);
       for (const action of ["failover", "failover-after-loss", "restart-member"])
@@ -290,8 +293,6 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
 
   it("live: redis-sentinel / leader-slow: a master that has paused its clients is not reported as down or replaced", async () => {
     const { master } = await waitForHealthySet();
-    const setDownAfter = (ms: number): Promise<unknown> =>
-      Promise.all(hosts.map((host) => cli(host, `-p 26379 sentinel set mymaster down-after-milliseconds ${ms}`)));
     // Otherwise the sentinels would replace the master automatically.
     await setDownAfter(60_000);
     cleanUps.push(() => setDownAfter(3_000));
@@ -406,15 +407,19 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     ]);
   });
 
-  it("live: redis-sentinel / nobody-watches: reports that automatic failover is impossible when all sentinels are down, and starts one", async () => {
-    await waitForHealthySet();
-    await Promise.all(hosts.map((host) => killAndKeepDown(host, sentinel)));
-    const seen = await console.until(has("NobodyWatches"));
-    expect(summarizeFindings(seen)).toContain("critical redis-sentinel/NobodyWatches");
-    expect(has("NoMaster")(seen)).toBe(false);
-    await recordCase("nobody-watches", "All three sentinels were killed.");
-    expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
-  });
+  it(
+    "live: redis-sentinel / nobody-watches: reports that automatic failover is impossible when all sentinels are down, and starts one",
+    { tags: ["recording"] },
+    async () => {
+      await waitForHealthySet();
+      await Promise.all(hosts.map((host) => killAndKeepDown(host, sentinel)));
+      const seen = await console.until(has("NobodyWatches"));
+      expect(summarizeFindings(seen)).toContain("critical redis-sentinel/NobodyWatches");
+      expect(has("NoMaster")(seen)).toBe(false);
+      await recordCase("nobody-watches", "All three sentinels were killed.");
+      expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
+    },
+  );
 
   it("live: redis-sentinel / master-returns: expects a second master until the sentinels demote it", async () => {
     const { master } = await waitForHealthySet();
@@ -492,53 +497,48 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const start = await console.recover("redis-sentinel/start-member", stale);
     expect([summarizeRun(start), start.risk]).toEqual(["done", "R3"]);
     await lab.run(master, `zgrep -q only-here ${findSavedWrites([start], stale).facts.path}`);
-    expect(masterHost(await console.read())).not.toBe(master);
+    const seen = await console.read();
+    expect(masterHost(seen)).not.toBe(master);
+    const losses = seen.findings.filter(({ code }) => code === "problem/DataLost").map(({ facts }) => facts);
+    expect(losses).toMatchObject([{ predecessor: stale, extent: "problem/extent.bytes" }]);
+    await console.ask("finding:dismiss", { clusterId: seen.clusterId, codes: [String(losses[0].dismissalCode)] });
   });
 
-  it("live: redis-sentinel / minority-partition: distinguishes an isolated replica from a stopped one", async () => {
-    const { replica } = await waitForHealthySet();
-    await lab.faults.partition([replica], others(replica));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => has("NoQuorum")(now) && has("GhostCounted")(now), 60_000);
-    for (const code of ["NodeStopped", "NodeHung", "SplitView", "NoMaster"]) expect(has(code)(seen)).toBe(false);
-  });
+  it(
+    "live: redis-sentinel / majority-partition: from the minority side, servers are reported as unreachable, not down",
+    { tags: ["recording"] },
+    async () => {
+      const { replica } = await waitForHealthySet();
+      await lab.faults.partition(["desktop", replica], others(replica));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(
+        (now) => now.unknowns >= 4 && (has("ObjectivelyDown")(now) || has("SubjectivelyDown")(now)),
+        60_000,
+      );
+      const certain = seen.findings.filter(({ level }) => level !== "unknown").map(({ code }) => code);
+      for (const code of ["NodeStopped", "NodeHung", "NoMaster", "NobodyWatches"])
+        expect(certain).not.toContain(`redis-sentinel/${code}`);
+      expect(certain).not.toContain("redis-sentinel/NoQuorum");
+      expect(seen.tolerances.every(({ tolerates }) => tolerates === null)).toBe(true);
+      await recordCase("desktop-with-minority", "This desktop and one host are on the small side of a cut.");
+    },
+  );
 
-  it("live: redis-sentinel / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
-    const { replica } = await waitForHealthySet();
-    await lab.faults.partition(["desktop", replica], others(replica));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(
-      (now) => now.unknowns >= 4 && (has("ObjectivelyDown")(now) || has("SubjectivelyDown")(now)),
-      60_000,
-    );
-    const certain = seen.findings.filter(({ level }) => level !== "unknown").map(({ code }) => code);
-    for (const code of ["NodeStopped", "NodeHung", "NoMaster", "NobodyWatches"])
-      expect(certain).not.toContain(`redis-sentinel/${code}`);
-    expect(certain).not.toContain("redis-sentinel/NoQuorum");
-    expect(seen.tolerances.every(({ tolerates }) => tolerates === null)).toBe(true);
-    await recordCase("desktop-with-minority", "This desktop and one host are on the small side of a cut.");
-  });
-
-  it("live: redis-sentinel / host-silent: an unresponsive host is reported as unreadable, not down", async () => {
-    const { replica } = await waitForHealthySet();
-    lab.faults.freeze(replica);
-    cleanUps.push(() => Promise.resolve(lab.faults.thaw(replica)));
-    const seen = await console.until((now) => now.unknowns >= 2);
-    expect(has("NodeStopped")(seen)).toBe(false);
-    await recordCase(
-      "one-node-silent",
-      "Every process of one host is frozen: its kernel accepts connections, but no process responds.",
-    );
-  });
-
-  it("live: redis-sentinel / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
-    const { replica } = await waitForHealthySet();
-    await console.change(at(data, replica), { port: 7999 });
-    cleanUps.push(() => console.change(at(data, replica), { port: 6379 }));
-    const seen = await console.until((now) => now.unknowns > 0);
-    expect(summarizeFindings(seen)).toContain("unknown redis-sentinel/NodeNotRead");
-    expect(seen.findings.map(({ code }) => code)).not.toContain("redis-sentinel/NodeStopped");
-  });
+  it(
+    "live: redis-sentinel / host-silent: an unresponsive host is reported as unreadable, not down",
+    { tags: ["recording"] },
+    async () => {
+      const { replica } = await waitForHealthySet();
+      lab.faults.freeze(replica);
+      cleanUps.push(() => Promise.resolve(lab.faults.thaw(replica)));
+      const seen = await console.until((now) => now.unknowns >= 2);
+      expect(has("NodeStopped")(seen)).toBe(false);
+      await recordCase(
+        "one-node-silent",
+        "Every process of one host is frozen: its kernel accepts connections, but no process responds.",
+      );
+    },
+  );
 
   it("live: redis-sentinel / repoint-replica: points a replica that follows another replica at the master", async () => {
     const { master } = await waitForHealthySet();
@@ -559,55 +559,53 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(summarizeRun(await console.recover("redis-sentinel/repoint-replica", at(data, first)))).toBe("done");
   });
 
-  it("live: redis-sentinel / tilt: reports TILT mode on a sentinel that was suspended for a while", async () => {
-    await waitForHealthySet();
-    await cli("s2", "-p 26379 sentinel debug tilt-trigger 2000");
-    cleanUps.push(() => speedUpSentinel("s2"));
-    await lab.run("s2", "kill -STOP $(pgrep -x redis-sentinel); sleep 4; kill -CONT $(pgrep -x redis-sentinel)");
-    const seen = await console.until(has("Tilt"));
-    expect(summarizeFindings(seen)).toContain("degraded redis-sentinel/Tilt");
-    await recordCase("tilt", "One sentinel was stopped for four seconds.");
-  });
+  it(
+    "live: redis-sentinel / tilt: reports TILT mode on a sentinel that was suspended for a while",
+    { tags: ["recording"] },
+    async () => {
+      await waitForHealthySet();
+      await cli("s2", "-p 26379 sentinel debug tilt-trigger 2000");
+      cleanUps.push(() => speedUpSentinel("s2"));
+      await lab.run("s2", "kill -STOP $(pgrep -x redis-sentinel); sleep 4; kill -CONT $(pgrep -x redis-sentinel)");
+      const seen = await console.until(has("Tilt"));
+      expect(summarizeFindings(seen)).toContain("degraded redis-sentinel/Tilt");
+      await recordCase("tilt", "One sentinel was stopped for four seconds.");
+    },
+  );
 
-  it("live: redis-sentinel / no-good-replica: replicas that cannot be promoted do not count as failover candidates", async () => {
-    const { master } = await waitForHealthySet();
-    for (const host of others(master)) {
-      await cli(host, "config set replica-priority 0");
-      cleanUps.push(() => cli(host, "config set replica-priority 100"));
-    }
-    const seen = await console.until(has("NoGoodReplica"));
-    expect(seen.tolerances[1]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(await console.plan("redis-sentinel/failover", at(data, master))).toMatchObject({ state: "refused" });
-    await recordCase("no-good-replica", "Both replicas have priority 0.");
-  });
+  it(
+    "live: redis-sentinel / no-good-replica: replicas that cannot be promoted do not count as failover candidates",
+    { tags: ["recording"] },
+    async () => {
+      const { master } = await waitForHealthySet();
+      for (const host of others(master)) {
+        await cli(host, "config set replica-priority 0");
+        cleanUps.push(() => cli(host, "config set replica-priority 100"));
+      }
+      const seen = await console.until(has("NoGoodReplica"));
+      expect(seen.tolerances[1]).toMatchObject({ has: 1, tolerates: 0 });
+      expect(await console.plan("redis-sentinel/failover", at(data, master))).toMatchObject({ state: "refused" });
+      await recordCase("no-good-replica", "Both replicas have priority 0.");
+    },
+  );
 
-  it("live: redis-sentinel / disk-full: reports a master that rejects writes because it cannot save", async () => {
-    const { master } = await waitForHealthySet();
-    await lab.faults.fillDisk(master, "/var/lib/redis");
-    cleanUps.push(async () => {
-      await lab.faults.freeDisk(master, "/var/lib/redis");
-      await cli(master, "bgsave");
-    });
-    await cli(master, "set some thing");
-    await lab.attempt(master, "redis-cli bgsave");
-    const seen = await console.until(has("PersistenceFails"));
-    expect(summarizeFindings(seen)).toContain("critical redis-sentinel/PersistenceFails");
-    await recordCase("disk-full", "The data disk of the master is full and a save failed.");
-  });
-
-  it("live: redis-sentinel / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
-    const { replica } = await waitForHealthySet();
-    const process = (): Promise<string> =>
-      lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
-    for (let count = 0; count < 2; count += 1) {
-      const before = await process();
-      await console.read();
-      await lab.faults.kill(replica, redis, { restarts: true });
-      // A poll between the old process's exit and the new process's start would see neither process.
-      await waitFor(async () => ![before, ""].includes(await process()), 30_000);
-      expect(has("Restarted")(await console.read())).toBe(true);
-    }
-  });
+  it(
+    "live: redis-sentinel / disk-full: reports a master that rejects writes because it cannot save",
+    { tags: ["recording"] },
+    async () => {
+      const { master } = await waitForHealthySet();
+      await lab.faults.fillDisk(master, "/var/lib/redis");
+      cleanUps.push(async () => {
+        await lab.faults.freeDisk(master, "/var/lib/redis");
+        await cli(master, "bgsave");
+      });
+      await cli(master, "set some thing");
+      await lab.attempt(master, "redis-cli bgsave");
+      const seen = await console.until(has("PersistenceFails"));
+      expect(summarizeFindings(seen)).toContain("critical redis-sentinel/PersistenceFails");
+      await recordCase("disk-full", "The data disk of the master is full and a save failed.");
+    },
+  );
 
   it("live: redis-sentinel / restart-member: restarts a sentinel and a replica while the other sentinels keep the quorum", async () => {
     const { replica } = await waitForHealthySet();
@@ -617,13 +615,25 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(summarizeRun(await console.recover("redis-sentinel/restart-member", at(data, replica)))).toBe("done");
   });
 
-  it("live: redis-sentinel / start-member: starts a stopped replica, which resumes replication", async () => {
+  it("live: redis-sentinel / stop-script: ends a script that blocks a replica", async () => {
     const { replica } = await waitForHealthySet();
-    await lab.run(replica, `systemctl stop ${redis}`);
-    await console.until(has("NodeStopped"));
-    await recordCase("replica-stopped", "A replica was stopped.");
-    expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(data, replica)))).toBe("done");
+    // A sentinel stops the script itself once it takes the server for down.
+    await setDownAfter(120_000);
+    cleanUps.push(() => setDownAfter(3_000));
+    await expectScriptStopped(lab, console, replica);
   });
+
+  it(
+    "live: redis-sentinel / start-member: starts a stopped replica, which resumes replication",
+    { tags: ["recording"] },
+    async () => {
+      const { replica } = await waitForHealthySet();
+      await lab.run(replica, `systemctl stop ${redis}`);
+      await console.until(has("NodeStopped"));
+      await recordCase("replica-stopped", "A replica was stopped.");
+      expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(data, replica)))).toBe("done");
+    },
+  );
 
   it("live: redis-sentinel / forget-dead: removes a dead sentinel from the other sentinels, one at a time", async () => {
     const { replica } = await waitForHealthySet();

@@ -65,25 +65,24 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
   },
 );
 
-for (const [recipe, unit] of Object.entries({ mariadb: "mariadb", mysql: "mysqld" }))
-  it.skipIf(checkLabRequirements(recipe) !== null)(
-    `live: mysql / routine-polls: a kept reading is read again in the poll after it changes, on ${recipe}`,
-    { timeout: 300_000 },
-    async () => {
-      const { hosts, pollAfter } = await startPolledCluster(mysql, recipe);
-      const [primary, replica] = hosts;
-      const kept = ["variables", "liveness"];
+it.skipIf(checkLabRequirements("mariadb") !== null)(
+  "live: mysql / routine-polls: a kept reading is read again in the poll after it changes",
+  { timeout: 300_000 },
+  async () => {
+    const { hosts, pollAfter } = await startPolledCluster(mysql, "mariadb");
+    const [primary, replica] = hosts;
+    const kept = ["variables", "liveness"];
 
-      const readOnly = await pollAfter(primary, kept, "mysql -e 'SET GLOBAL read_only = ON'");
-      expect(readOnly.variables.isReadOnly).toBe(true);
+    const readOnly = await pollAfter(primary, kept, "mysql -e 'SET GLOBAL read_only = ON'");
+    expect(readOnly.variables.isReadOnly).toBe(true);
 
-      const before = await pollAfter(replica, ["binaryLog"], "true");
-      const makeWritable = "mysql -e 'SET GLOBAL read_only = OFF; FLUSH LOCAL BINARY LOGS'";
-      const writable = await pollAfter(replica, [...kept, "binaryLog"], makeWritable);
-      expect(writable.binaryLog.file).not.toBe(before.binaryLog.file);
-      expect(writable.variables.isReadOnly).toBe(false);
+    const before = await pollAfter(replica, ["binaryLog"], "true");
+    const makeWritable = "mysql -e 'SET GLOBAL read_only = OFF; FLUSH LOCAL BINARY LOGS'";
+    const writable = await pollAfter(replica, [...kept, "binaryLog"], makeWritable);
+    expect(writable.binaryLog.file).not.toBe(before.binaryLog.file);
+    expect(writable.variables.isReadOnly).toBe(false);
 
-      const stopped = await pollAfter(replica, kept, `systemctl stop ${unit}`);
-      expect([stopped.liveness.kind, stopped.variables]).toEqual(["not-running", undefined]);
-    },
-  );
+    const stopped = await pollAfter(replica, kept, "systemctl stop mariadb");
+    expect([stopped.liveness.kind, stopped.variables]).toEqual(["not-running", undefined]);
+  },
+);

@@ -31,7 +31,7 @@ describe.skipIf(checkLabRequirements("spark-yarn") !== null)("Spark on YARN", { 
     await site.kill("newest");
   });
 
-  it("live: spark / yarn-lost: is critical without a ResourceManager", async () => {
+  it("live: spark / yarn-lost: is critical without a ResourceManager", { tags: ["recording"] }, async () => {
     await site.lab.faults.kill("sy1", "hadoop-yarn-resourcemanager");
     await site.waitForFinding("NoResourceManager");
     expect((await site.console.read()).level).toBe("critical");

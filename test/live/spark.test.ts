@@ -1,9 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { createSparkJob, sparkVersions } from "../../tools/lab/clusters/spark";
+import { createSparkJob, sparkClasses, sparkVersions } from "../../tools/lab/clusters/spark";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { useSparkSite } from "./spark/site";
 import { listOpenDrift } from "./verify/helpers";
+import { expectNoTracesOn } from "./traces/traces";
+import { buildJarScript } from "./jobs/site";
+import { hasRoleTrait } from "../../contract/logic/traits";
 
 const why = checkLabRequirements("spark");
 const file = "/opt/spark/conf/spark-defaults.conf";
@@ -33,6 +36,10 @@ describe.skipIf(why !== null)(`Spark on the lab ${why ?? ""}`, { timeout: 400_00
     await site.waitUntilHealthy();
   });
 
+  it("live: spark / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(site.lab, "spark");
+  });
+
   it("live: spark / failover: the standby takes over the workers", async () => {
     await site.recover("failover", "sp1:master");
     expect(JSON.parse(await site.run("sp2", "curl -s sp2:8080/json/"))).toMatchObject({
@@ -41,9 +48,15 @@ describe.skipIf(why !== null)(`Spark on the lab ${why ?? ""}`, { timeout: 400_00
     });
   });
 
-  it("live: spark / rolling-restart: a job keeps computing correct sums", async () => {
+  it("live: spark / rolling-restart: a job keeps computing correct sums, also on a worker that was started by hand", async () => {
+    const start = `setsid -w /opt/spark/sbin/spark-daemon.sh start ${sparkClasses.worker} 1 spark://sp1:7077,sp2:7077`;
+    await site.run(
+      "sp3",
+      `systemctl disable --now spark-worker 2>&1; runuser -l spark -c 'export SPARK_HOME=/opt/spark; ${start}'`,
+    );
     await job.submit();
     await job.waitForSum();
+    await site.rediscover("sp3");
     await site.waitUntilHealthy();
     await site.record("healthy", "No fault, with one application; polled twice.");
     await site.recover("rolling-restart", "all");
@@ -68,18 +81,23 @@ describe.skipIf(why !== null)(`Spark on the lab ${why ?? ""}`, { timeout: 400_00
     await site.kill("sum");
   });
 
-  it("live: spark / worker-cut-off: reports an old heartbeat, then the lost registration", async () => {
-    const socket = await site.run("sp3", "ss -Htn state established dst sp2 dport = 7077");
-    await site.lab.faults.cutConnection("sp3", Number(/:(\d+)\s/.exec(socket)[1]));
-    try {
-      expect(await site.waitForFinding("WorkerHeartbeatOld")).toMatchObject({ member: "sp3:worker" });
-      await site.waitForFinding("WorkerNotRegistered");
-      await site.record("worker-cut-off", "A firewall drops one worker's packets to the active master.");
-    } finally {
-      await site.lab.faults.healPorts("sp3");
-    }
-    await site.recover("restart-daemon", "sp3:worker");
-  });
+  it(
+    "live: spark / worker-cut-off: reports an old heartbeat, then the lost registration",
+    { tags: ["recording"] },
+    async () => {
+      const { node } = (await site.waitUntilHealthy()).members.find((one) => hasRoleTrait(one, "leads"));
+      const socket = await site.run("sp3", `ss -Htn state established dst ${node} dport = 7077`);
+      await site.lab.faults.cutConnection("sp3", Number(/:(\d+)\s/.exec(socket)[1]));
+      try {
+        expect(await site.waitForFinding("WorkerHeartbeatOld")).toMatchObject({ member: "sp3:worker" });
+        await site.waitForFinding("WorkerNotRegistered");
+        await site.record("worker-cut-off", "A firewall drops one worker's packets to the active master.");
+      } finally {
+        await site.lab.faults.healPorts("sp3");
+      }
+      await site.recover("restart-daemon", "sp3:worker");
+    },
+  );
 
   it("live: spark / second-master: refuses to start a master outside the election, and ends a split", async () => {
     expect.soft(await listOpenDrift(site.console)).toEqual([]);
@@ -95,7 +113,7 @@ describe.skipIf(why !== null)(`Spark on the lab ${why ?? ""}`, { timeout: 400_00
     await site.waitUntilHealthy();
   });
 
-  it("live: spark / wrong-port: a member on a wrong port is unread, not stopped", async () => {
+  it("live: spark / wrong-port: a member on a wrong port is unread, not stopped", { tags: ["recording"] }, async () => {
     for (const [name, port] of [
       ["refused", 2999],
       ["garbled", 22],
@@ -128,9 +146,28 @@ describe.skipIf(why !== null)(`Spark on the lab ${why ?? ""}`, { timeout: 400_00
     await site.recover("start-cluster", await site.findTarget("start-cluster"));
   });
 
-  it("live: spark / host-gone: a master on a powered-off host is unread, not stopped", async () => {
-    await site.lab.faults.switchOff("sp1");
-    expect(await site.waitForFinding("DaemonNotRead")).toMatchObject({ member: "sp1:master" });
-    await site.record("one-node-silent", "The host of one master was switched off.");
+  it("live: spark / job-runs: a driver and its application are one run, whose error is shown without its values", async () => {
+    await site.run("sp1", buildJarScript("NightlyJob", "/opt/spark/jars"));
+    await site.run(
+      "sp1",
+      `cd /tmp; runuser -u spark -- /opt/spark/bin/spark-submit --name billing --deploy-mode cluster --conf spark.cores.max=1 \\
+        --class NightlyJob /mnt/shared/NightlyJob.jar >/tmp/billing.out 2>&1`,
+    );
+    const { failure } = await site.waitForFailedRun("billing");
+    expect(failure).toMatchObject({ sign: "code", error: expect.stringContaining("NumberFormatException") });
+    expect(failure.error).not.toContain("ann@");
+    const { clusterId } = await site.console.read();
+    const { jobs } = await site.console.ask("jobs:read", { clusterId, search: "billing" });
+    expect(jobs.flatMap(({ runs }) => runs)).toHaveLength(1);
   });
+
+  it(
+    "live: spark / host-gone: a master on a powered-off host is unread, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await site.lab.faults.switchOff("sp1");
+      expect(await site.waitForFinding("DaemonNotRead")).toMatchObject({ member: "sp1:master" });
+      await site.record("one-node-silent", "The host of one master was switched off.");
+    },
+  );
 });

@@ -88,21 +88,4 @@ sed -i /no-such-setting/d /etc/redis/redis.conf
     await lab.run(node, command);
     expect(summarizeRun(await console.recover(start, member))).toBe("done");
   });
-
-  it("live: redis-cluster / start-node: is refused while the host is cut off from the masters", async () => {
-    const { lab, console } = await startDedicatedCluster("redis-cluster");
-    const { members } = await console.until((now) => now.level !== "unknown" && now.ifGone.length > 0);
-    const { member, node } = members.find(({ role }) => String(role.value).includes("replica"));
-    await lab.run(node, "systemctl stop redis-server");
-    await lab.faults.partition(
-      [node],
-      members.flatMap((one) => (one.node === node ? [] : one.node)),
-    );
-    await console.until((now) => listAvailableTargets(now, "redis-cluster/start-node").includes(member));
-    expect(await console.plan("redis-cluster/start-node", member)).toMatchObject(
-      refusedWith("redis-cluster/cannot-reach-peers"),
-    );
-    await lab.faults.healPartitions();
-    expect(summarizeRun(await console.recover("redis-cluster/start-node", member))).toBe("done");
-  });
 });

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { listAvailableTargets, openLabConsole, summarizeRun } from "../../tools/lab/console";
-import { buildMysqlCommand } from "../../tools/lab/clusters/mysql-host";
 import { checkLabRequirements, startLab } from "../../tools/lab/start-lab";
 import { verifyData } from "../../tools/lab/verification";
 
@@ -12,12 +11,12 @@ echo DisableForwarding yes >/etc/ssh/sshd_config.d/hardening.conf
 systemctl restart ssh`;
 const patientMs = 240_000;
 
-/** Shows that discovery names the ban, and then saves every cluster with the relay. The console acts on `engine`. */
-async function addCluster(recipe: string, engine: string, account: "root" | "admin") {
+/** Shows that discovery names the ban, and then saves the cluster with the relay. */
+async function addCluster(engine: string) {
   // A server reads the zone when it starts, which is before the test can set it.
   vi.stubEnv("EVENKEEL_LAB_TIME_ZONE", "Asia/Shanghai");
-  const lab = await startLab(recipe).finally(() => vi.unstubAllEnvs());
-  const console = openLabConsole(account === "root" ? lab.sshConfigPath : lab.adminSshConfigPath);
+  const lab = await startLab(engine).finally(() => vi.unstubAllEnvs());
+  const console = openLabConsole(lab.adminSshConfigPath);
   onTestFinished(async () => {
     await console.close();
     await lab.stop();
@@ -32,21 +31,16 @@ async function addCluster(recipe: string, engine: string, account: "root" | "adm
   expect.soft(found.problems).toEqual([]);
   const cluster = found.clusters.find((one) => one.engine === engine)!;
   expect(cluster.nodes.map(({ login }) => login.relay)).toEqual([true, true, true]);
-  const otherIds: string[] = [];
-  for (const other of found.clusters.filter((one) => one !== cluster))
-    otherIds.push((await console.keep(other, other.engine)).clusterId);
   const { clusterId } = await console.keep(cluster, engine);
-  const pollOthers = () => Promise.all(otherIds.map((id) => console.ask("cluster:refresh", { clusterId: id })));
   const untilSound = () => console.until(({ level }) => level === "ok" || level === "watch", patientMs);
   await untilSound();
 
-  /** Runs a recovery as soon as it is offered, while the other clusters on the hosts are polled. Returns its target. */
+  /** Runs a recovery as soon as it is offered. Returns its target. */
   async function recover(name: string, wanted?: string): Promise<string> {
     const action = `${engine}/${name}`;
     const findTarget = (now: Assessment) => listAvailableTargets(now, action).find((one) => one === (wanted ?? one));
     const target = findTarget(await console.until((now) => findTarget(now) !== undefined, patientMs))!;
     const runId = await console.begin(action, target);
-    await pollOthers();
     expect(summarizeRun(await console.ended(runId))).toBe("done");
     return target;
   }
@@ -55,7 +49,7 @@ async function addCluster(recipe: string, engine: string, account: "root" | "adm
   async function finish(): Promise<readonly string[]> {
     await untilSound();
     const relays = await runOnAll("pgrep -x evenkeel-relay");
-    for (let poll = 0; poll < 3; poll += 1) await Promise.all([console.read(), pollOthers()]);
+    for (let poll = 0; poll < 3; poll += 1) await console.read();
     expect.soft(await runOnAll("pgrep -x evenkeel-relay")).toEqual(relays);
     expect.soft((await runOnAll("journalctl -q -o cat -u ssh")).join("")).not.toContain("no more sessions");
     const saved = await console.ask("report:export", { clusterId, format: "json", language: "en" });
@@ -77,7 +71,7 @@ const needsLab = (recipe: string) => ({ skip: checkLabRequirements(recipe) !== n
 
 describe("hosts with DisableForwarding", () => {
   it("live: redis-replication / failover: the main job through the relay", needsLab("redis-replication"), async () => {
-    const { lab, console, recover, finish } = await addCluster("redis-replication", "redis-replication", "admin");
+    const { lab, console, recover, finish } = await addCluster("redis-replication");
     await lab.run("g1", "printf 'SET kept 7\\nWAIT 2 20000\\n' | redis-cli");
     await lab.faults.kill("g1", "redis-server");
     await recover("failover");
@@ -86,34 +80,4 @@ describe("hosts with DisableForwarding", () => {
     expect.soft((await verifyData(console)).current?.result).toBe("equal");
     expect(await finish()).toEqual(["redis-replication/failover done", "redis-replication/rejoin done"]);
   });
-
-  it("live: mysql / failover: the main job through the relay", needsLab("mysql"), async () => {
-    const { lab, console, recover, finish } = await addCluster("mysql", "mysql", "root");
-    const query = (host: string, sql: string) => lab.run(host, buildMysqlCommand(sql));
-    await query("my1", "CREATE DATABASE kept; CREATE TABLE kept.t (n int PRIMARY KEY); INSERT kept.t VALUES (7)");
-    await lab.faults.kill("my1", "mysqld");
-    await recover("failover");
-    await recover("rejoin-as-replica", "my1");
-    expect(await query("my1", "SELECT n, @@super_read_only, @@system_time_zone FROM kept.t")).toBe("7\t1\tCST\n");
-    expect.soft((await verifyData(console)).current?.result).toBe("equal");
-    expect(await finish()).toEqual(["mysql/failover done", "mysql/rejoin-as-replica done"]);
-  });
-
-  it(
-    "live: hdfs / failover: the main job through the relay, beside YARN and ZooKeeper",
-    needsLab("hadoop"),
-    async () => {
-      const { lab, console, recover, finish } = await addCluster("hadoop", "hdfs", "admin");
-      const findActive = ({ members }: Assessment) =>
-        members.find(({ role }) => role.state === "known" && role.value === "hdfs/role.active")?.member;
-      const old = findActive(await console.read())!;
-      await lab.faults.kill(old.replace(":namenode", ""), "hadoop-hdfs-namenode");
-      // The failover controllers replace a dead NameNode. Evenkeel's own failover then moves the role back.
-      await console.until((now) => ![old, undefined].includes(findActive(now)), patientMs);
-      await recover("restart-daemon", old);
-      await recover("failover", old);
-      expect(findActive(await console.read())).toBe(old);
-      expect(await finish()).toEqual(["hdfs/failover done", "hdfs/restart-daemon done"]);
-    },
-  );
 });

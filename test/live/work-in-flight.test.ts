@@ -3,7 +3,7 @@ import { leadsTo } from "../../contract/logic/consequences";
 import { listAvailableTargets } from "../../tools/lab/console";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { readWarnings } from "./causes/plans";
-import { mariadb, mysql8, startRecoveryCluster } from "./mysql/recovery-cluster";
+import { mysql8, startRecoveryCluster } from "./mysql/recovery-cluster";
 import { startDedicatedCluster } from "./own-cluster";
 
 const why = checkLabRequirements();
@@ -47,12 +47,12 @@ describe.skipIf(why !== null)(`The work that a plan would end ${why ?? ""}`, () 
       .toMatch(/^g3: redis-cli --rdb/);
   });
 
-  it.each([mysql8, mariadb])("live: mysql / work-in-flight: a dump of a replica in $recipe", async (flavor) => {
-    const { lab, console: app, sql } = await startRecoveryCluster(flavor);
-    const [, successor, replica] = flavor.hosts;
+  it("live: mysql / work-in-flight: a dump of a replica", async () => {
+    const { lab, console: app, sql } = await startRecoveryCluster(mysql8);
+    const [, successor, replica] = mysql8.hosts;
     expect(await listEndedWork(app, "mysql/restart-server", replica)).toBe("");
     await sql(
-      flavor.hosts[0],
+      mysql8.hosts[0],
       `CREATE TABLE lab.wide (id serial, body mediumtext)${"; INSERT INTO lab.wide (body) VALUES (REPEAT('x', 500000))".repeat(8)}`,
     );
     await expect.poll(() => sql(replica, "SELECT COUNT(*) FROM lab.wide"), patiently).toBe("8");

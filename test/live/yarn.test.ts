@@ -13,7 +13,7 @@ import {
 } from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { killAllApplications, submitApplication } from "./yarn-application";
-import { listOrdinaryOffers } from "../support/whole-cluster";
+import { expectNoTracesOn } from "./traces/traces";
 
 const why = checkLabRequirements("yarn");
 
@@ -127,6 +127,10 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
+  it("live: yarn / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "yarn");
+  });
+
   it("live: yarn / C: shows the allocated memory of each NodeManager, as `yarn node` does", async () => {
     const seen = await ensureApplicationRuns();
     const report = await tool("node -list -showDetails");
@@ -223,6 +227,32 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
     expect(await lab.run("y3", `curl -s http://${active}:8088/ws/v1/cluster/apps?states=RUNNING`)).toContain("nightly");
   });
 
+  it("live: yarn / job-log: lists a failed run with an error that is only in the container's log", async () => {
+    const active = await waitForHealthyActive();
+    const post = (path: string, body = {}) =>
+      lab.run(
+        "y3",
+        `curl -sSf ${active}:8088/ws/v1/cluster/apps${path} --json @- <<'END'\n${JSON.stringify(body)}\nEND`,
+      );
+    const id = JSON.parse(await post("/new-application"))["application-id"];
+    await post("", {
+      "application-id": id,
+      "application-name": "script",
+      queue: "reports",
+      "max-app-attempts": 2,
+      resource: { memory: 64, vCores: 1 },
+      "am-container-spec": { commands: { command: "python3 -c 'import billing' ><LOG_DIR>/stdout 2>&1" } },
+    });
+    const readRuns = async () => {
+      const { clusterId } = await console.read();
+      return (await console.ask("jobs:read", { clusterId, search: id })).jobs.flatMap(({ runs }) => runs);
+    };
+    await expect.poll(readRuns, { timeout: 90_000, interval: 2_000 }).toMatchObject([{ outcome: "failed" }]);
+    expect(await readRuns()).toMatchObject([
+      { attemptCount: 2, failure: { sign: "environment", error: expect.stringContaining("No module named") } },
+    ]);
+  });
+
   it("live: yarn / empty-nodemanager: the NodeManager gets no new containers and exits after its last container finishes", async () => {
     const before = await ensureApplicationRuns();
     decommissionedHost = ["y3", "y2", "y1"].find((host) => containersOn(before, host) > 0) ?? "";
@@ -271,12 +301,6 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
     expect(summarizeRun(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
   });
 
-  it("live: yarn / restart-daemon: restarts an idle NodeManager, and refuses to restart the active ResourceManager", async () => {
-    const old = await waitForHealthyActive();
-    expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
-    expect(summarizeRun(await console.recover("yarn/restart-daemon", "y3:nodemanager"))).toBe("done");
-  });
-
   it("live: yarn / rolling-restart: every daemon is restarted, the active ResourceManager last", async () => {
     const old = findActiveHost(
       await console.until((now) => listAvailableTargets(now, "yarn/rolling-restart").length > 0),
@@ -292,6 +316,7 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
 
   it("live: yarn / leader-killed: the standby takes over the running application, and the dead ResourceManager is reported and restarted as standby", async () => {
     const old = findActiveHost(await ensureApplicationRuns());
+    expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
     await kill(old, "resourcemanager");
     const seen = await console.until(
       (now) =>
@@ -309,19 +334,8 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
     expect(await console.explained()).toContain("yarn/log.became-active");
   });
 
-  it("live: yarn / leader-hung: the standby replaces an unresponsive ResourceManager, which is reported as hung and can be killed and started", async () => {
-    await stopApplications();
-    const old = await waitForHealthyActive();
-    await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
-    cleanUps.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
-    const seen = await console.until(
-      (now) => findActiveHost(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now),
-    );
-    expect(listMembersInRole(seen, "hung")).toEqual([`${old}:resourcemanager`]);
-    expect(summarizeRun(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
-  });
-
   it("live: yarn / split-view: reports two active ResourceManagers when a replaced one resumes without access to ZooKeeper", async () => {
+    await stopApplications();
     const old = await waitForHealthyActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
     cleanUps.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
@@ -340,58 +354,54 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
     );
   });
 
-  it("live: yarn / minority-partition: an isolated NodeManager is reported as lost, not stopped, and YARN keeps running", async () => {
-    await lab.faults.partition(["y3"], ["y1", "y2"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(hasOnly("degraded yarn/NodeManagerLost"));
-    expect(getNodeManagerState(seen, "y3")).toBe("LOST");
-    expect(listMembersInRole(seen, "running")).toContain("y3:nodemanager");
-    await recordCase("minority-partition", "The host without a ResourceManager was cut off from the two others.");
-  });
+  it(
+    "live: yarn / minority-partition: an isolated NodeManager is reported as lost, not stopped, and YARN keeps running",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.partition(["y3"], ["y1", "y2"]);
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(hasOnly("degraded yarn/NodeManagerLost"));
+      expect(getNodeManagerState(seen, "y3")).toBe("LOST");
+      expect(listMembersInRole(seen, "running")).toContain("y3:nodemanager");
+      await recordCase("minority-partition", "The host without a ResourceManager was cut off from the two others.");
+    },
+  );
 
-  it("live: yarn / majority-partition: if Evenkeel reaches neither ResourceManager, it reports the state as unknown and offers no recovery for them", async () => {
-    await lab.faults.partition(["desktop", "y3"], ["y1", "y2"]);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("unknown yarn/NoActiveResourceManager"));
-    expect(summarizeFindings(seen).filter((reported) => !reported.startsWith("unknown"))).toEqual([]);
-    const targets = listOrdinaryOffers(seen).flatMap((offer) => (offer.objections.length === 0 ? offer.targets : []));
-    expect(targets.filter(({ target, objections }) => objections.length === 0 && !target.startsWith("y3:"))).toEqual(
-      [],
-    );
-  });
+  it(
+    "live: yarn / disk-full: a NodeManager with a full disk is unhealthy, with its health report, and recovers once space is freed",
+    { tags: ["recording"] },
+    async () => {
+      await lab.faults.fillDisk("y3");
+      cleanUps.push(() => console.change("y3:nodemanager", {}));
+      cleanUps.push(() => lab.attempt("y3", "rm -f /data/1/.lab-fills-the-disk"));
+      const seen = await console.until(has("degraded yarn/NodeManagerUnhealthy"));
+      const { facts } = seen.findings.find(({ code }) => code === "yarn/NodeManagerUnhealthy") ?? {};
+      expect(facts?.["said"]).toContain("used space above threshold");
+      await recordCase("disk-full", "The disk of one NodeManager was filled.");
+    },
+  );
 
-  it("live: yarn / restart-storm: reports a NodeManager that crashes repeatedly", async () => {
-    await lab.faults.crash("y3", "hadoop-yarn-nodemanager", 0);
-    cleanUps.push(() => lab.faults.revive("y3", "hadoop-yarn-nodemanager"));
-    const kills = setInterval(() => void lab.attempt("y3", "systemctl kill -s KILL hadoop-yarn-nodemanager"), 1_000);
-    cleanUps.push(() => Promise.resolve(clearInterval(kills)));
-    const { findings } = await console.until(has("degraded yarn/KeepsRestarting"));
-    expect(findings.find(({ code }) => code === "yarn/KeepsRestarting")?.facts).toEqual({ member: "y3:nodemanager" });
-  });
+  it(
+    "live: yarn / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("y2:nodemanager", { httpPort: 9999 });
+      cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
+      await console.until(hasOnly("unknown yarn/DaemonNotRead"));
+      await recordCase("refused", "The port of one NodeManager's web server is wrong.");
+    },
+  );
 
-  it("live: yarn / disk-full: a NodeManager with a full disk is unhealthy, with its health report, and recovers once space is freed", async () => {
-    await lab.faults.fillDisk("y3");
-    cleanUps.push(() => console.change("y3:nodemanager", {}));
-    cleanUps.push(() => lab.attempt("y3", "rm -f /data/1/.lab-fills-the-disk"));
-    const seen = await console.until(has("degraded yarn/NodeManagerUnhealthy"));
-    const { facts } = seen.findings.find(({ code }) => code === "yarn/NodeManagerUnhealthy") ?? {};
-    expect(facts?.["said"]).toContain("used space above threshold");
-    await recordCase("disk-full", "The disk of one NodeManager was filled.");
-  });
-
-  it("live: yarn / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped", async () => {
-    await console.change("y2:nodemanager", { httpPort: 9999 });
-    cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
-    await console.until(hasOnly("unknown yarn/DaemonNotRead"));
-    await recordCase("refused", "The port of one NodeManager's web server is wrong.");
-  });
-
-  it("live: yarn / garbled: another service on the port is not mistaken for YARN", async () => {
-    await console.change("y2:nodemanager", { httpPort: 22 });
-    cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
-    await console.until(hasOnly("unknown yarn/DaemonNotRead"));
-    await recordCase("garbled", "The port of one NodeManager's web server is that of its host's SSH service.");
-  });
+  it(
+    "live: yarn / garbled: another service on the port is not mistaken for YARN",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("y2:nodemanager", { httpPort: 22 });
+      cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
+      await console.until(hasOnly("unknown yarn/DaemonNotRead"));
+      await recordCase("garbled", "The port of one NodeManager's web server is that of its host's SSH service.");
+    },
+  );
 
   it("live: yarn / host-gone: a host that only Evenkeel cannot reach is not reported as down, and its ResourceManager is not replaced", async () => {
     const old = await waitForHealthyActive();

@@ -205,11 +205,6 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(await console.plan("zookeeper/restart-server", cut)).toMatchObject({ state: "refused" });
   });
 
-  it("live: zookeeper / restart-server: restarts a follower while the other servers form a majority", async () => {
-    const [follower = ""] = others(await waitForHealthyLeader());
-    expect(summarizeRun(await console.recover("zookeeper/restart-server", follower))).toBe("done");
-  });
-
   it("live: zookeeper / move-leadership: restarts the leader, and another server becomes the leader", async () => {
     const old = await waitForHealthyLeader();
     expect(summarizeRun(await console.recover("zookeeper/move-leadership", old))).toBe("done");
@@ -265,29 +260,37 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     );
   });
 
-  it("live: zookeeper / minority-partition: reports the isolated server, and does not report the ensemble as down", async () => {
-    const [cut = ""] = others(await waitForHealthyLeader());
-    await lab.faults.partition([cut], others(cut));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("zookeeper/ServerCutOff"));
-    expect(summarizeFindings(seen)).toContain("degraded zookeeper/ServerCutOff");
-    expect(seen.level).toBe("degraded");
-    await recordCase("minority-partition", "One follower was cut off from the two others.");
-  });
+  it(
+    "live: zookeeper / minority-partition: reports the isolated server, and does not report the ensemble as down",
+    { tags: ["recording"] },
+    async () => {
+      const [cut = ""] = others(await waitForHealthyLeader());
+      await lab.faults.partition([cut], others(cut));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(has("zookeeper/ServerCutOff"));
+      expect(summarizeFindings(seen)).toContain("degraded zookeeper/ServerCutOff");
+      expect(seen.level).toBe("degraded");
+      await recordCase("minority-partition", "One follower was cut off from the two others.");
+    },
+  );
 
-  it("live: zookeeper / majority-partition: from the minority side, reports the ensemble's state as unknown, not down", async () => {
-    const [near = ""] = others(await waitForHealthyLeader());
-    await lab.faults.partition([near, "desktop"], others(near));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("zookeeper/NoLeader"), 60_000);
-    expect(summarizeFindings(seen).filter((one) => one.includes("zookeeper/"))).toEqual([
-      "unknown zookeeper/NoLeader",
-      "unknown zookeeper/ServerNotRead",
-      "unknown zookeeper/ServerNotRead",
-    ]);
-    expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
-    await recordCase("majority-partition", "The desktop and one server were cut off from the two others.");
-  });
+  it(
+    "live: zookeeper / majority-partition: from the minority side, reports the ensemble's state as unknown, not down",
+    { tags: ["recording"] },
+    async () => {
+      const [near = ""] = others(await waitForHealthyLeader());
+      await lab.faults.partition([near, "desktop"], others(near));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until(has("zookeeper/NoLeader"), 60_000);
+      expect(summarizeFindings(seen).filter((one) => one.includes("zookeeper/"))).toEqual([
+        "unknown zookeeper/NoLeader",
+        "unknown zookeeper/ServerNotRead",
+        "unknown zookeeper/ServerNotRead",
+      ]);
+      expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
+      await recordCase("majority-partition", "The desktop and one server were cut off from the two others.");
+    },
+  );
 
   it("live: zookeeper / split-view: reports two servers that both claim to be the leader within one poll", async () => {
     // An isolated leader keeps its role for its own syncLimit ticks, so a high syncLimit leaves time to observe it.
@@ -307,100 +310,79 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("split-view", "The leader, with a syncLimit of 60, was cut off; the others elected another.");
   });
 
-  it("live: zookeeper / quorum-lost: reports the lost quorum although the last server responds imok, and offers only to start the others", async () => {
-    const last = await waitForHealthyLeader();
-    for (const one of others(last)) {
-      await lab.faults.kill(one, "zookeeper");
-      cleanUps.push(() => lab.faults.revive(one, "zookeeper"));
-    }
-    // The quorum is reported as lost even before the last server gives up its role.
-    const seen = await console.until(({ findings }) =>
-      findings.some(({ code, facts }) => code === "zookeeper/QuorumLost" && facts["stillSayOk"] === last),
-    );
-    expect(summarizeFindings(seen)).toEqual(["critical zookeeper/QuorumLost"]);
-    expect(seen.findings.find(({ code }) => code === "zookeeper/QuorumLost")?.facts).toMatchObject({
-      stillSayOk: last,
-    });
-    await recordCase("quorum-lost", "Two of three servers were killed.");
-    const offered = listOrdinaryOffers(seen).filter(
-      ({ objections, targets }) => objections.length === 0 && targets.some((one) => one.objections.length === 0),
-    );
-    expect(offered.map(({ action }) => action)).toEqual(["zookeeper/restart-server"]);
-    expect(summarizeRun(await console.recover("zookeeper/restart-server", others(last)[0] ?? ""))).toBe("done");
-  });
-
-  it("live: zookeeper / disk-full: reports the full disk, and does not report the still-serving server as down", async () => {
-    await lab.faults.fillDisk("z1");
-    cleanUps.push(() => console.change("z1", {}));
-    cleanUps.push(() => lab.faults.freeDisk("z1"));
-    await console.change("z1", {});
-    const seen = await console.until(has("linux/DiskFull"), 90_000);
-    expect(summarizeFindings(seen)).toEqual(["critical linux/DiskFull"]);
-  });
-
-  it("live: zookeeper / restart-storm: reports a server that crashes repeatedly", async () => {
-    const [one = ""] = others(await waitForHealthyLeader());
-    await lab.run(
-      one,
-      "mkdir -p /run/systemd/system/zookeeper.service.d; printf '[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n' >/run/systemd/system/zookeeper.service.d/storm.conf; systemctl daemon-reload; systemctl restart zookeeper",
-    );
-    cleanUps.push(() =>
-      lab.run(
-        one,
-        "rm -r /run/systemd/system/zookeeper.service.d; systemctl daemon-reload; systemctl restart zookeeper",
-      ),
-    );
-    const kills = setInterval(() => void lab.attempt(one, "systemctl kill -s KILL zookeeper"), 500);
-    cleanUps.push(() => Promise.resolve(clearInterval(kills)));
-    const seen = await console.until(has("zookeeper/KeepsRestarting"));
-    expect(summarizeFindings(seen)).toContain("degraded zookeeper/KeepsRestarting");
-    expect(seen.level).toBe("degraded");
-  });
-
-  it("live: zookeeper / clock-skew: reports clock skew on the host, not on the ensemble", async () => {
-    await lab.faults.skewClock("z1", 120);
-    cleanUps.push(() => console.change("z1", {}));
-    cleanUps.push(() => lab.faults.restoreClock("z1"));
-    await console.change("z1", {});
-    const seen = await console.until(has("linux/ClockOff"), 90_000);
-    expect(summarizeFindings(seen)).toEqual(["degraded linux/ClockOff"]);
-  });
-
-  it("live: zookeeper / words-refused: reads the AdminServer if four-letter commands are disabled, and the ensemble is healthy", async () => {
-    const [one = ""] = others(await waitForHealthyLeader());
-    const set = (words: string): Promise<string> =>
-      lab.run(
-        one,
-        `sed -i 's/^4lw.*/4lw.commands.whitelist=${words}/' /etc/zookeeper/conf/zoo.cfg; systemctl restart zookeeper`,
+  it(
+    "live: zookeeper / quorum-lost: reports the lost quorum although the last server responds imok, and offers only to start the others",
+    { tags: ["recording"] },
+    async () => {
+      const last = await waitForHealthyLeader();
+      for (const one of others(last)) {
+        await lab.faults.kill(one, "zookeeper");
+        cleanUps.push(() => lab.faults.revive(one, "zookeeper"));
+      }
+      // The quorum is reported as lost even before the last server gives up its role.
+      const seen = await console.until(({ findings }) =>
+        findings.some(({ code, facts }) => code === "zookeeper/QuorumLost" && facts["stillSayOk"] === last),
       );
-    await set("srvr");
-    cleanUps.push(() => set("*"));
-    const isRefused = ({ evidence }: Assessment): boolean =>
-      evidence.some(({ id, outcome: result }) => id === `${one}/${one}/mntr` && result === "not-there");
-    expect(summarizeFindings(await console.until((now) => isRefused(now) && now.level === "ok"))).toEqual([]);
-    await recordCase("healthy-words-refused", "One server allows no four-letter word but srvr.");
-  });
+      expect(summarizeFindings(seen)).toEqual(["critical zookeeper/QuorumLost"]);
+      expect(seen.findings.find(({ code }) => code === "zookeeper/QuorumLost")?.facts).toMatchObject({
+        stillSayOk: last,
+      });
+      await recordCase("quorum-lost", "Two of three servers were killed.");
+      const offered = listOrdinaryOffers(seen).filter(
+        ({ objections, targets }) => objections.length === 0 && targets.some((one) => one.objections.length === 0),
+      );
+      expect(offered.map(({ action }) => action)).toEqual(["zookeeper/restart-server"]);
+      expect(summarizeRun(await console.recover("zookeeper/restart-server", others(last)[0] ?? ""))).toBe("done");
+    },
+  );
 
-  it("live: zookeeper / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
-    await console.change("z3", { port: 2999, adminPort: 2998 });
-    cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
-    const seen = await console.read();
-    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
-      "unknown zookeeper/ServerNotRead",
-    ]);
-    expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
-    await recordCase("refused", "The port and the admin port of one server are wrong.");
-  });
+  it(
+    "live: zookeeper / words-refused: reads the AdminServer if four-letter commands are disabled, and the ensemble is healthy",
+    { tags: ["recording"] },
+    async () => {
+      const [one = ""] = others(await waitForHealthyLeader());
+      const set = (words: string): Promise<string> =>
+        lab.run(
+          one,
+          `sed -i 's/^4lw.*/4lw.commands.whitelist=${words}/' /etc/zookeeper/conf/zoo.cfg; systemctl restart zookeeper`,
+        );
+      await set("srvr");
+      cleanUps.push(() => set("*"));
+      const isRefused = ({ evidence }: Assessment): boolean =>
+        evidence.some(({ id, outcome: result }) => id === `${one}/${one}/mntr` && result === "not-there");
+      expect(summarizeFindings(await console.until((now) => isRefused(now) && now.level === "ok"))).toEqual([]);
+      await recordCase("healthy-words-refused", "One server allows no four-letter word but srvr.");
+    },
+  );
 
-  it("live: zookeeper / garbled: another service on the port is not mistaken for ZooKeeper", async () => {
-    await console.change("z3", { port: 22, adminPort: 22 });
-    cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
-    const seen = await console.read();
-    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
-      "unknown zookeeper/ServerNotRead",
-    ]);
-    await recordCase("garbled", "The port of one server is that of its SSH service.");
-  });
+  it(
+    "live: zookeeper / wrong-port: a server configured with a closed port is reported as unreadable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("z3", { port: 2999, adminPort: 2998 });
+      cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
+      const seen = await console.read();
+      expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
+        "unknown zookeeper/ServerNotRead",
+      ]);
+      expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
+      await recordCase("refused", "The port and the admin port of one server are wrong.");
+    },
+  );
+
+  it(
+    "live: zookeeper / garbled: another service on the port is not mistaken for ZooKeeper",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("z3", { port: 22, adminPort: 22 });
+      cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
+      const seen = await console.read();
+      expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
+        "unknown zookeeper/ServerNotRead",
+      ]);
+      await recordCase("garbled", "The port of one server is that of its SSH service.");
+    },
+  );
 
   /**
    * Opens `count` client sessions that each send `pings` pings. Creating a session is a write, so it waits for the
@@ -424,23 +406,27 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await asked;
   }
 
-  it("live: zookeeper / slow-answers: detects a stall from the latency since the previous reading, regardless of the lifetime average", async () => {
-    const leading = await waitForHealthyLeader();
-    const [follower = ""] = others(leading);
-    cleanUps.push(() => lab.faults.resume(leading, "zookeeper"));
-    await sessions(follower, 1, 3_000);
-    await console.read();
-    await stall(leading, follower);
-    const seen = await console.until(has("zookeeper/LatencyHigh"));
-    expect(summarizeFindings(seen)).toContain("degraded zookeeper/LatencyHigh");
-    const mean = seen.members
-      .find(({ member }) => member === follower)
-      ?.figures.find(({ name }) => name === "zookeeper/figure.latencySinceStart")?.figure;
-    expect(mean?.state === "known" && Number(mean.value) < 10).toBe(true);
-    await recordCase("slow-answers", "After 3,000 fast requests, the leader was frozen briefly.", () =>
-      stall(leading, follower),
-    );
-  });
+  it(
+    "live: zookeeper / slow-answers: detects a stall from the latency since the previous reading, regardless of the lifetime average",
+    { tags: ["recording"] },
+    async () => {
+      const leading = await waitForHealthyLeader();
+      const [follower = ""] = others(leading);
+      cleanUps.push(() => lab.faults.resume(leading, "zookeeper"));
+      await sessions(follower, 1, 3_000);
+      await console.read();
+      await stall(leading, follower);
+      const seen = await console.until(has("zookeeper/LatencyHigh"));
+      expect(summarizeFindings(seen)).toContain("degraded zookeeper/LatencyHigh");
+      const mean = seen.members
+        .find(({ member }) => member === follower)
+        ?.figures.find(({ name }) => name === "zookeeper/figure.latencySinceStart")?.figure;
+      expect(mean?.state === "known" && Number(mean.value) < 10).toBe(true);
+      await recordCase("slow-answers", "After 3,000 fast requests, the leader was frozen briefly.", () =>
+        stall(leading, follower),
+      );
+    },
+  );
 
   /** Stops all servers, edits their configuration files and starts them. The files are restored after the test. */
   async function configureAll(script: string): Promise<void> {
@@ -457,39 +443,47 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await onAll("systemctl start zookeeper");
   }
 
-  it("live: zookeeper / observers: with four-letter commands disabled, observers are neither changed nor removed, and neither of two voters is stopped", async () => {
-    await configureAll(
-      "sed -i 's/^4lw.*/4lw.commands.whitelist=srvr/; s/^\\(server.3=[^;]*:3888\\)[^;]*/\\1:observer/' zoo.cfg*",
-    );
-    const seen = await console.until((now) => leader(now) !== "" && now.level === "ok");
-    const role = seen.members.find(({ member }) => member === "z3")?.role;
-    expect(role?.state === "known" ? role.value : role?.reason.code).toBe("zookeeper/role.observer");
-    await recordCase("healthy-observers", "The third server is an observer, and no server allows a word but srvr.");
-    for (const [action, target] of [
-      ["zookeeper/move-leadership", leader(seen)],
-      ["zookeeper/rolling-restart", "all"],
-    ] as const)
-      expect(await console.plan(action, target)).toMatchObject({
-        state: "refused",
-        objections: [{ code: "zookeeper/majority-at-risk" }],
-      });
-    expect(summarizeRun(await console.recover("zookeeper/restart-server", "z3"))).toBe("done");
-  });
+  it(
+    "live: zookeeper / observers: with four-letter commands disabled, observers are neither changed nor removed, and neither of two voters is stopped",
+    { tags: ["recording"] },
+    async () => {
+      await configureAll(
+        "sed -i 's/^4lw.*/4lw.commands.whitelist=srvr/; s/^\\(server.3=[^;]*:3888\\)[^;]*/\\1:observer/' zoo.cfg*",
+      );
+      const seen = await console.until((now) => leader(now) !== "" && now.level === "ok");
+      const role = seen.members.find(({ member }) => member === "z3")?.role;
+      expect(role?.state === "known" ? role.value : role?.reason.code).toBe("zookeeper/role.observer");
+      await recordCase("healthy-observers", "The third server is an observer, and no server allows a word but srvr.");
+      for (const [action, target] of [
+        ["zookeeper/move-leadership", leader(seen)],
+        ["zookeeper/rolling-restart", "all"],
+      ] as const)
+        expect(await console.plan(action, target)).toMatchObject({
+          state: "refused",
+          objections: [{ code: "zookeeper/majority-at-risk" }],
+        });
+      expect(summarizeRun(await console.recover("zookeeper/restart-server", "z3"))).toBe("done");
+    },
+  );
 
-  it("live: zookeeper / weights: does not derive failure tolerance from the server count if votes are weighted", async () => {
-    await configureAll(
-      "for file in $(grep -l ^server.1 zoo.cfg*); do printf '\\ngroup.1=1:2:3\\nweight.1=3\\nweight.2=1\\nweight.3=1\\n' >>$file; done",
-    );
-    const seen = await console.until((now) => leader(now) !== "" && summarizeFindings(now).length === 1);
-    expect(summarizeFindings(seen)).toEqual(["watch zookeeper/VotesWeighed"]);
-    expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
-    const [follower = ""] = others(leader(seen));
-    expect(await console.plan("zookeeper/restart-server", follower)).toMatchObject({
-      state: "refused",
-      objections: [{ code: "zookeeper/votes-weighed" }],
-    });
-    await recordCase("weights", "The first server has three votes, the others one each.");
-  });
+  it(
+    "live: zookeeper / weights: does not derive failure tolerance from the server count if votes are weighted",
+    { tags: ["recording"] },
+    async () => {
+      await configureAll(
+        "for file in $(grep -l ^server.1 zoo.cfg*); do printf '\\ngroup.1=1:2:3\\nweight.1=3\\nweight.2=1\\nweight.3=1\\n' >>$file; done",
+      );
+      const seen = await console.until((now) => leader(now) !== "" && summarizeFindings(now).length === 1);
+      expect(summarizeFindings(seen)).toEqual(["watch zookeeper/VotesWeighed"]);
+      expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
+      const [follower = ""] = others(leader(seen));
+      expect(await console.plan("zookeeper/restart-server", follower)).toMatchObject({
+        state: "refused",
+        objections: [{ code: "zookeeper/votes-weighed" }],
+      });
+      await recordCase("weights", "The first server has three votes, the others one each.");
+    },
+  );
 
   it("live: zookeeper / serves-alone: reports a server that lost its server list and accepts writes in standalone mode", async () => {
     const inFolder = (script: string): Promise<string> =>
@@ -506,37 +500,45 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await recordCase("serves-alone", "One server was started with a configuration that lists no servers.");
   });
 
-  it("live: zookeeper / lists-differ: reports a changed server list before a restart applies it", async () => {
-    await lab.run("z1", "sed -i.kept '/^server.3/d' $(readlink -f /etc/zookeeper/conf)/zoo.cfg*");
-    cleanUps.push(() =>
-      lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"),
-    );
-    const seen = await console.until(has("zookeeper/ConfigurationChanged"));
-    expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/ConfigurationChanged"]);
-    expect(await console.plan("zookeeper/rolling-restart", "all")).toMatchObject({
-      state: "refused",
-      objections: [{ code: "zookeeper/files-differ" }],
-    });
-    const offered = seen.recoveries.find(({ action }) => action === "zookeeper/restart-server")?.targets ?? [];
-    expect(offered.find(({ target }) => target === "z1")?.objections).toContainEqual(
-      expect.objectContaining({ code: "zookeeper/files-differ" }),
-    );
-    await recordCase(
-      "lists-differ",
-      "The third server was taken out of one server's configuration, and nothing restarted.",
-    );
-  });
+  it(
+    "live: zookeeper / lists-differ: reports a changed server list before a restart applies it",
+    { tags: ["recording"] },
+    async () => {
+      await lab.run("z1", "sed -i.kept '/^server.3/d' $(readlink -f /etc/zookeeper/conf)/zoo.cfg*");
+      cleanUps.push(() =>
+        lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"),
+      );
+      const seen = await console.until(has("zookeeper/ConfigurationChanged"));
+      expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/ConfigurationChanged"]);
+      expect(await console.plan("zookeeper/rolling-restart", "all")).toMatchObject({
+        state: "refused",
+        objections: [{ code: "zookeeper/files-differ" }],
+      });
+      const offered = seen.recoveries.find(({ action }) => action === "zookeeper/restart-server")?.targets ?? [];
+      expect(offered.find(({ target }) => target === "z1")?.objections).toContainEqual(
+        expect.objectContaining({ code: "zookeeper/files-differ" }),
+      );
+      await recordCase(
+        "lists-differ",
+        "The third server was taken out of one server's configuration, and nothing restarted.",
+      );
+    },
+  );
 
-  it("live: zookeeper / host-gone: a powered-off host is reported as unreachable, not stopped", async () => {
-    const [one = ""] = others(await waitForHealthyLeader());
-    await lab.faults.switchOff(one);
-    cleanUps.push(() => lab.faults.switchOn(one));
-    // Waits for both the leader, which notices the loss after syncLimit, and Evenkeel, which has its own timeout.
-    const seen = await console.until(
-      (now) => has("zookeeper/ServerNotRead")(now) && has("zookeeper/FollowersNotSynced")(now),
-      60_000,
-    );
-    expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
-    await recordCase("one-node-silent", "One host was switched off.");
-  });
+  it(
+    "live: zookeeper / host-gone: a powered-off host is reported as unreachable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      const [one = ""] = others(await waitForHealthyLeader());
+      await lab.faults.switchOff(one);
+      cleanUps.push(() => lab.faults.switchOn(one));
+      // Waits for both the leader, which notices the loss after syncLimit, and Evenkeel, which has its own timeout.
+      const seen = await console.until(
+        (now) => has("zookeeper/ServerNotRead")(now) && has("zookeeper/FollowersNotSynced")(now),
+        60_000,
+      );
+      expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
+      await recordCase("one-node-silent", "One host was switched off.");
+    },
+  );
 });

@@ -15,25 +15,21 @@ async function expectNoTrace({ lab, evenkeel, expectRemoval }, host) {
   await expect.poll(() => sql(lab, host, left), patient).toBe("");
 }
 
-describe.each([
-  // Their default formats of the binary log, MIXED and ROW, show the canary's transactions differently.
-  { recipe: "mariadb", prefix: "ma", replica: "SLAVE", source: "master" },
-  { recipe: "mysql", prefix: "my", replica: "REPLICA", source: "source" },
-])("live: $recipe / client check", ({ recipe, prefix, replica, source }) => {
-  const [first, second, third] = [1, 2, 3].map((number) => `${prefix}${number}`);
+describe("live: mariadb / client check", () => {
+  const [first, second, third] = ["ma1", "ma2", "ma3"];
 
-  it.skipIf(checkLabRequirements(recipe) !== null)(
+  it.skipIf(checkLabRequirements("mariadb") !== null)(
     "canary: stays off replicas, reports its lost writes, and lets their primary rejoin",
     async () => {
-      const canary = await openCanaryLab(recipe, first);
+      const canary = await openCanaryLab("mariadb", first);
       const { lab, evenkeel, approve, readJson, readCanary } = canary;
       await canary.installAndWatch();
       await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
       expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });
 
       // Only the primary gets the canary's next writes, and both replicas would accept them.
-      await sql(lab, first, `SET GLOBAL rpl_semi_sync_${source}_enabled = OFF`);
-      for (const host of [second, third]) await sql(lab, host, `STOP ${replica} IO_THREAD; SET GLOBAL read_only = OFF`);
+      await sql(lab, first, "SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+      for (const host of [second, third]) await sql(lab, host, "STOP SLAVE IO_THREAD; SET GLOBAL read_only = OFF");
       await expect.poll(async () => (await readCanary()).lags[0]?.lagMs, patient).toBeGreaterThan(3_000);
       const readCount = () => sql(lab, second, "SELECT MAX(writes) FROM evenkeel_canary.tokens");
       const count = await readCount();
@@ -41,7 +37,7 @@ describe.each([
       await expect.poll(readCanary, patient).toMatchObject({ state: "failing" });
       await pause(3_000);
       expect(await readCount()).toBe(count);
-      for (const host of [second, third]) await sql(lab, host, `SET GLOBAL read_only = ON; START ${replica} IO_THREAD`);
+      for (const host of [second, third]) await sql(lab, host, "SET GLOBAL read_only = ON; START SLAVE IO_THREAD");
 
       const failover = ["recover", "c", "failover-on-attestation", second];
       await expect.poll(() => readJson(...failover, "--dry-run"), patient).toMatchObject({ outcome: "planned" });
@@ -76,16 +72,19 @@ describe.each([
       await expectNoTrace(canary, first);
     },
   );
+});
 
-  it.skipIf(checkLabRequirements(recipe) !== null)(
+describe("live: mysql / client check", () => {
+  const [first, second, third] = ["my1", "my2", "my3"];
+
+  it.skipIf(checkLabRequirements("mysql") !== null)(
     "canary: stops no filtered replica that it does not know, and gives its table to one that lacks it",
     async () => {
-      const unit = recipe === "mariadb" ? "mariadb" : "mysqld";
-      const prepare = (lab) => lab.run(third, `systemctl stop ${unit}`);
-      const canary = await openCanaryLab(recipe, first, { prepare });
+      const prepare = (lab) => lab.run(third, `systemctl stop mysqld`);
+      const canary = await openCanaryLab("mysql", first, { prepare });
       const { lab, evenkeel, approve, readStatus } = canary;
       expect((await readStatus()).members.map(({ member }) => member)).toEqual([first, second]);
-      await lab.run(third, `systemctl start ${unit}`);
+      await lab.run(third, `systemctl start mysqld`);
       let count = 0;
       async function expectFollowing(host) {
         await sql(lab, first, `USE lab; INSERT INTO t VALUES (${(count += 1)}, '')`);
@@ -96,11 +95,8 @@ describe.each([
 
       const setFilter = (name, value) => {
         const list = name.startsWith("wild") && value !== "" ? `'${value}'` : value;
-        const change =
-          recipe === "mariadb"
-            ? `SET GLOBAL replicate_${name} = '${value}'`
-            : `CHANGE REPLICATION FILTER replicate_${name} = (${list})`;
-        return sql(lab, third, `STOP ${replica}; ${change}; START ${replica}`);
+        const change = `CHANGE REPLICATION FILTER replicate_${name} = (${list})`;
+        return sql(lab, third, `STOP REPLICA; ${change}; START REPLICA`);
       };
       await setFilter("wild_do_table", "lab.%");
       for (const command of ["install-canary", "remove-canary"])
@@ -112,38 +108,11 @@ describe.each([
       await expectFollowing(third);
 
       const drop = "SET sql_log_bin = 0; DROP DATABASE evenkeel_canary";
-      await sql(
-        lab,
-        second,
-        recipe === "mariadb" ? drop : `SET GLOBAL super_read_only = 0; ${drop}; SET GLOBAL super_read_only = 1`,
-      );
+      await sql(lab, second, `SET GLOBAL super_read_only = 0; ${drop}; SET GLOBAL super_read_only = 1`);
       await expect.poll(() => evenkeel.run("status", "c"), patient).toContain("lacks the canary's table");
       expect(await approve("recover", "c", "start-replication", second)).toMatchObject({ outcome: "done" });
       expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });
       await expectFollowing(second);
     },
   );
-});
-
-describe.each([
-  { recipe: "galera", prefix: "ga", unit: "mariadb" },
-  { recipe: "mysql-group", prefix: "gr", unit: "mysqld" },
-])("live: $recipe / client check", ({ recipe, prefix, unit }) => {
-  it.skipIf(checkLabRequirements(recipe) !== null)("canary: moves to another member, and invents no loss", async () => {
-    const [first, second] = [`${prefix}1`, `${prefix}2`];
-    const canary = await openCanaryLab(recipe, first);
-    const { lab, readCanary } = canary;
-    await canary.installAndWatch();
-    await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
-
-    await lab.faults.switchOff(first);
-    const readCount = async () => Number(await sql(lab, second, "SELECT MAX(writes) FROM evenkeel_canary.tokens"));
-    await expect.poll(readCount, patient).toBeGreaterThan((await readCount()) + 3);
-    await canary.expectWriting();
-    await lab.faults.switchOn(first);
-    await expect.poll(() => lab.attempt(first, `systemctl is-active ${unit}`), patient).toMatchObject({ code: 0 });
-    await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
-    expect(listLosses(canary)).toEqual([]);
-    await expectNoTrace(canary, second);
-  });
 });

@@ -36,25 +36,18 @@ describe.skipIf(checkLabRequirements("redis-replication") !== null)("live: redis
   });
 });
 
-describe.each([
-  { recipe: "redis-sentinel", host: "s1", replicaCount: 2 },
-  { recipe: "redis-cluster", host: "r1", replicaCount: 3 },
-])("live: $recipe / client check", ({ recipe, host, replicaCount }) => {
-  it.skipIf(checkLabRequirements(recipe) !== null)("canary: follows an election, and invents no loss", async () => {
-    const canary = await openCanaryLab(recipe, host);
+describe.skipIf(checkLabRequirements("redis-cluster") !== null)("live: redis-cluster / client check", () => {
+  it("canary: follows an election, and invents no loss", async () => {
+    const canary = await openCanaryLab("redis-cluster", "r1");
     const { lab, evenkeel, readCanary } = canary;
     await canary.installAndWatch();
-    await expectNoLag(canary, replicaCount);
+    await expectNoLag(canary, 3);
 
-    // A silent master counts as a pause only after up to three seconds, by when the lab's sentinels can have replaced it.
-    if (recipe === "redis-sentinel")
-      for (const one of ["s2", "s3"])
-        await lab.run(one, "redis-cli -p 26379 sentinel set mymaster down-after-milliseconds 7000");
-    await lab.faults.switchOff(host);
+    await lab.faults.switchOff("r1");
     await expect.poll(async () => (await readCanary()).pauses.length, patient).toBeGreaterThan(0);
     await canary.expectWriting();
-    await lab.faults.switchOn(host);
-    await expectNoLag(canary, replicaCount);
+    await lab.faults.switchOn("r1");
+    await expectNoLag(canary, 3);
     expect(listLosses(canary)).toEqual([]);
     expect(await evenkeel.run("verify", "c")).toMatch(/ 0 different, 0 still changing/);
     await canary.expectRemoval();

@@ -5,10 +5,11 @@ import { createInstallation } from "../../../tools/lab/installation";
 import { startLab } from "../../../tools/lab/start-lab";
 import { startReceiver } from "../../unit/alerts/receiver";
 
-export const patient = { timeout: 90_000, interval: 1_000 };
+/** Most attempts start the command line, which takes about a second of CPU time. */
+export const patient = { timeout: 90_000, interval: 3_000 };
 
-/** The cluster is named `c`. `prepare` runs before Evenkeel first sees it, and `addOptions` go to `add`. */
-export async function openCanaryLab(recipe, firstHost, { prepare, addOptions = [] } = {}) {
+/** The cluster is named `c`. `prepare` runs before Evenkeel first sees it. */
+export async function openCanaryLab(recipe, firstHost, { prepare } = {}) {
   const lab = await startLab(recipe);
   const evenkeel = createInstallation(lab.sshConfigPath);
   const receiver = await startReceiver();
@@ -19,7 +20,7 @@ export async function openCanaryLab(recipe, firstHost, { prepare, addOptions = [
   await prepare?.(lab);
   writeFileSync(`${evenkeel.directory}/url`, receiver.url);
   await evenkeel.run("alerts", "add", "ops", "webhook", "--url", `file:${evenkeel.directory}/url`);
-  await evenkeel.run("add", firstHost, "--name", "c", ...addOptions);
+  await evenkeel.run("add", firstHost, "--name", "c");
 
   const readJson = async (...words) => JSON.parse(await evenkeel.run(...words, "--json"));
   /** Runs a recovery by the fingerprint of its plan, acknowledges it, and returns its JSON result. */

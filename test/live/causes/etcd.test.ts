@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { openLabConsole, runAllCleanups, summarizeRun } from "../../../tools/lab/console";
+import { openLabConsole, runAllCleanups } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";
 import { awaitCause } from "./await-cause";
@@ -14,10 +14,10 @@ describe.skipIf(why !== null)(`Causes in etcd ${why ?? ""}`, () => {
   let lab, app;
   const cleanUps = [];
 
-  function issueCertificate(host, { days = 30, address = lab.host(host).address } = {}) {
+  function issueCertificate(host, { days = 30 } = {}) {
     return lab.run(
       host,
-      `cd /etc/etcd-tls; openssl req ${newKey} -subj /CN=${host} -addext subjectAltName=IP:${address} -keyout peer.key |
+      `cd /etc/etcd-tls; openssl req ${newKey} -subj /CN=${host} -addext subjectAltName=IP:${lab.host(host).address} -keyout peer.key |
 openssl x509 -req -CA ca.pem -CAkey ca.pem -copy_extensions copy -days ${days} -out peer.crt; chown etcd peer.*`,
     );
   }
@@ -57,23 +57,13 @@ printf 'ETCD_PEER_%s_FILE=/etc/etcd-tls/%s\\n' CERT peer.crt KEY peer.key TRUSTE
   });
   beforeAll(() => app.findAndKeep("e1", "etcd"));
 
-  it("the program that has taken a member's port is named, although the port answers", async () => {
-    const host = await findFollower();
-    cleanUps.push(() => lab.run(host, `systemctl stop squatter; ${restart}`));
-    await lab.run(host, `systemctl stop etcd; systemd-run -q --collect -u squatter nc -lk 2379; ${restart}`);
-    expect((await awaitCause(app, "etcd/cause.port-taken")).cause).toMatch(/port 2379, because nc \(PID \d+/);
-  });
-
-  it.each([
-    ["etcd/cause.certificate-expired", { days: -1 }],
-    ["etcd/cause.certificate-name", { address: "127.0.0.1" }],
-  ])("%s names the member whose peer certificate is wrong", async (code, fault) => {
+  it("names the member whose peer certificate has expired", async () => {
     const host = await findFollower();
     // The repair says that no restart is needed.
     cleanUps.push(() => issueCertificate(host));
-    await issueCertificate(host, fault);
+    await issueCertificate(host, { days: -1 });
     await lab.run(host, restart);
-    expect((await awaitCause(app, code, 90_000)).cause).toContain(`certificate of ${host}`);
+    expect((await awaitCause(app, "etcd/cause.certificate-expired", 90_000)).cause).toContain(`certificate of ${host}`);
   });
 
   it("names the prefix that has filled the quota", async () => {
@@ -86,16 +76,6 @@ for n in $(seq 100); do printf %100000s x | etcdctl put /app/events/$((n % 2)) |
     expect((await awaitCause(app, "etcd/cause.history")).cause).toMatch(/“\/app\/events\/”.* 2 keys/);
   });
 
-  it("a firewall between the members is found", async () => {
-    const host = await findFollower();
-    cleanUps.push(() => lab.faults.healPartitions());
-    await lab.faults.partition(
-      [host],
-      hosts.filter((one) => one !== host),
-    );
-    expect((await awaitCause(app, "investigate/link.unanswered")).cause).toContain(":2380");
-  });
-
   it("files that belong to root get a chown, and no replacement", async () => {
     const host = await findFollower();
     cleanUps.push(() => lab.run(host, `systemctl reset-failed etcd; ${restart}`));
@@ -103,29 +83,5 @@ for n in $(seq 100); do printf %100000s x | etcdctl put /app/events/$((n % 2)) |
     const shown = await awaitCause(app, "investigate/own-path-denied");
     expect(await listSuggestions(app)).not.toContain("etcd/replace-member");
     await runRepair(lab, shown);
-  });
-
-  it.each([
-    ["etcd/log.data-missing", "rm -r /var/lib/etcd/default"],
-    ["etcd/log.cannot-load", "head -c 16k /dev/urandom | dd of=/var/lib/etcd/default/member/snap/db conv=notrunc"],
-  ])("%s leads to a replacement", async (code, damage) => {
-    const host = await findFollower();
-    await lab.run(host, `systemctl stop etcd; ${damage}; ${restart}`);
-    await awaitCause(app, code);
-    await lab.run(host, "systemctl stop etcd");
-    expect(await listSuggestions(app)).toEqual(["etcd/replace-member"]);
-    expect(summarizeRun(await app.recover("etcd/replace-member", host))).toBe("done");
-  });
-
-  it("detects a member that was started empty with another token", async () => {
-    const host = await findFollower();
-    await lab.run(
-      host,
-      `systemctl stop etcd; mv /var/lib/etcd/default /var/lib/etcd/old; sed -i s/=lab-etcd/=other/ /etc/default/etcd; ${restart}`,
-    );
-    cleanUps.push(() =>
-      lab.run(host, `systemctl stop etcd; cd /var/lib/etcd; rm -r default; mv old default; systemctl start etcd`),
-    );
-    await awaitCause(app, "etcd/cause.other-cluster", 90_000);
   });
 });

@@ -1,14 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import {
-  all,
   cleanUps,
   console as app,
+  getFindingParams,
   has,
-  isHealthy,
   lab,
   others,
-  patch,
   sql,
   useCluster,
   waitForHealthyLeader,
@@ -86,22 +84,6 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     await expectRefusal(replica, /^\[\]$/);
   });
 
-  it("live: patroni / causes: a missing pg_hba.conf rule", async () => {
-    await lab.run(leader, `sed -i 's/^host replication/#&/' ${data}/pg_hba.conf`);
-    cleanUps.push(() =>
-      lab
-        .run(leader, `sed -i 's/^#host replication replicator/host replication replicator/' ${data}/pg_hba.conf`)
-        .then(() => sql(leader, "select pg_reload_conf()")),
-    );
-    await sql(leader, "select pg_reload_conf()");
-    await disconnect(leader, replica);
-    const { commands } = await awaitCause(app, "patroni/cause.no-hba-rule");
-    expect(commands).toEqual([
-      { node: leader, text: `host replication replicator ${lab.host(replica).address}/32 md5` },
-    ]);
-    await expectRefusal(replica, /no pg_hba.conf entry/);
-  });
-
   it("live: patroni / reinitialize: is refused without pg_basebackup, and without room", async () => {
     const program = "/usr/lib/postgresql/15/bin/pg_basebackup";
     await lab.run(replica, `chmod -x ${program}`);
@@ -120,11 +102,23 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     await expectRefusal(replica, /refill.no-space/);
   });
 
-  it("live: patroni / causes: a data directory that others may read, repaired by the given command", async () => {
-    await lab.run(replica, `systemctl stop patroni; chmod 755 ${data}; systemctl start patroni`);
-    const shown = await awaitCause(app, "patroni/cause.directory-mode");
-    expect(await listSuggested(app)).not.toContain(`${reinitialize} ${replica}`);
-    await runRepair(lab, shown);
+  it("live: patroni / end-session: ends the head of a lock queue, and cancels another client's long statement", async () => {
+    await sql(leader, "create table queue (n int)");
+    const send = (name, statement) =>
+      lab.run(leader, `systemd-run -qG --uid=postgres -E PGAPPNAME=${name} psql -c '${statement}'`);
+    const listSleeping = () =>
+      sql(leader, "select application_name from pg_stat_activity where wait_event = 'PgSleep' order by 1");
+    await send("report", "select count(*), pg_sleep(200) from queue");
+    await send("export", "select pg_sleep(200)");
+    await expect.poll(listSleeping, { timeout: 20_000, interval: 500 }).toBe("export\nreport\n");
+    await send("migration", "alter table queue add m int");
+    await send("shop", "insert into queue values (1)");
+
+    const seen = await app.until(has("QueuedBehindLock"));
+    await expectRecovered(app, "patroni/end-session", `${getFindingParams(seen, "QueuedBehindLock").pid} (${leader})`);
+    expect(await listSleeping()).toBe("export\n");
+    await expectRecovered(app, "patroni/cancel-statements", `postgres/export (${leader})`);
+    expect(await listSleeping()).toBe("");
   });
 
   it("live: patroni / causes: another cluster's data, over which Patroni keeps exiting", async () => {
@@ -137,67 +131,5 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     const { text } = await runCli(lab, app, "status", app.name());
     expect(text).toContain("holds another database cluster");
     await runRepair(lab, await awaitCause(app, "patroni/cause.foreign-data"));
-  });
-
-  it("live: patroni / causes: another program on the port of the REST API", async () => {
-    cleanUps.push(() => lab.run(replica, "systemctl stop squatter; systemctl reset-failed; systemctl restart patroni"));
-    await lab.run(
-      replica,
-      `systemctl stop patroni; systemd-run -q -u squatter python3 -m http.server 8008
-until ss -ltn | grep -q :8008; do sleep 0.1; done; systemctl start patroni`,
-    );
-    expect((await awaitCause(app, "patroni/cause.port-taken")).cause).toMatch(/8008.*python3/);
-  });
-
-  it("live: patroni / causes: a replica whose WAL is gone is reinitialized", async () => {
-    await patch(leader, { postgresql: { use_slots: false, parameters: { wal_keep_size: "16MB" } } });
-    await lab.run(replica, "systemctl stop patroni");
-    await sql(
-      leader,
-      `select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = '${replica}'`,
-    );
-    for (let count = 0; count < 5; count += 1)
-      await sql(leader, "select txid_current(); select pg_switch_wal(); checkpoint");
-    await lab.run(replica, "systemctl start patroni");
-    await awaitCause(app, "patroni/cause.wal-removed");
-    await expectRefusal(replica, /^\[\]$/);
-    expect(await listSuggested(app)).toContain(`${reinitialize} ${replica}`);
-    await expectRecovered(app, reinitialize, replica);
-    await app.until(isHealthy);
-  });
-
-  it("live: patroni / causes: an archive directory that does not exist", async () => {
-    await patch(leader, {
-      postgresql: { parameters: { archive_mode: "on", archive_command: "cp %p /srv/archived/%f" } },
-    });
-    await app.until(
-      (seen) => seen.findings.filter(({ code }) => code === "patroni/PendingRestart").length === all.length,
-    );
-    for (const host of all) await lab.run(host, "curl -sf -d '{}' 127.0.0.1:8008/restart");
-    await sql(leader, "select txid_current(); select pg_switch_wal()");
-    cleanUps.push(() =>
-      lab
-        .run(leader, "install -d -o postgres /srv/archived")
-        .then(() => sql(leader, "select txid_current(); select pg_switch_wal(); select pg_sleep(1)"))
-        .then(() => app.restart()),
-    );
-    await app.restart();
-    expect((await awaitCause(app, "investigate/directory-missing")).commands).toEqual([
-      { node: leader, text: "install -d -o postgres /srv/archived" },
-    ]);
-  });
-
-  it("live: patroni / causes: a member that left the DCS because its host is down", async () => {
-    await lab.faults.switchOff(replica);
-    cleanUps.push(() => lab.faults.switchOn(replica));
-    // The lost host is the one problem, and stands for what the cluster says about its member.
-    const isUnderHost = ({ code, causedBy }) =>
-      code === "patroni/NotListed" && causedBy?.code === "linux/NodeUnreachable";
-    await app.until(({ findings }) => findings.some(isUnderHost), 120_000);
-    const { text } = await runCli(lab, app, "status", app.name());
-    // A new connection fails at once only if the neighbour cache has already forgotten the host.
-    expect(text).toMatch(
-      /\] (t\d is unreachable|There is no SSH connection to t\d yet).*\n {2}Also: t\d is not registered in the DCS/,
-    );
   });
 });

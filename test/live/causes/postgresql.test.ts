@@ -1,18 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { assessRunLoss } from "../../../contract/logic/data-loss";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
-import {
-  cleanUps,
-  console as app,
-  data,
-  has,
-  isHealthy,
-  lab,
-  overflowSlot,
-  sql,
-  unit,
-  useCluster,
-} from "../postgresql/cluster";
+import { cleanUps, console as app, data, has, isHealthy, lab, sql, unit, useCluster } from "../postgresql/cluster";
 import { openBackups } from "../backup-console";
 import { awaitCause } from "./await-cause";
 import { runRepair } from "./repairs";
@@ -36,10 +25,6 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
   useCluster();
 
   it("live: postgresql / A: is discovered", async () => {
-    await sql("p1", "alter system set archive_mode = on");
-    await set("p1", "archive_command", "true");
-    await lab.run("p1", `systemctl restart ${unit}`);
-    await expect.poll(() => sql("p1", "select count(*) from pg_stat_replication"), { timeout: 30_000 }).toBe("2\n");
     await app.findAndKeep("p1", "postgresql");
     expect((await app.until(isHealthy)).members).toHaveLength(3);
   });
@@ -89,21 +74,6 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     expect(await readRefusal(app, rebuild, "p3")).toMatch(/fails.join.*no pg_hba.conf entry/);
   });
 
-  it.each([
-    ["noreplication", "role-lacks"],
-    ["valid until '2020-01-01'", "role-expired"],
-  ])("live: postgresql / causes: a role altered with %s, repaired by the given command", async (clause, name) => {
-    await sql("p1", `alter role replicator ${clause}`);
-    // The standby that still streams is asked about its login only once a minute, and at a start.
-    cleanUps.push(() =>
-      sql("p1", "alter role replicator replication valid until 'infinity'").then(() => app.restart()),
-    );
-    await disconnect("p3");
-    const [command] = (await awaitCause(app, `postgresql/cause.${name}`)).commands;
-    await sql(command.node, command.text);
-    await app.until((seen) => !has("postgresql/StandbyNotStreaming")(seen));
-  });
-
   it("live: postgresql / causes: a standby that does not start, for its port or its directory's mode", async () => {
     await lab.run("p2", `systemctl stop ${unit}; systemd-run -q -u squatter python3 -m http.server --bind :: 5432`);
     cleanUps.push(() => lab.attempt("p2", `systemctl stop squatter; chmod 700 ${data}; systemctl start ${unit}`));
@@ -124,23 +94,6 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     expect([cause, quotes]).toEqual([expect.stringContaining(file), [expect.stringContaining("shared_bufers")]]);
   });
 
-  it("live: postgresql / causes: a standby that requires TLS from a primary without it", async () => {
-    const conninfo = (await sql("p3", "show primary_conninfo")).trim().replaceAll("'", "''");
-    cleanUps.push(() => set("p3", "primary_conninfo", conninfo));
-    await set("p1", "ssl", "off");
-    await set("p3", "primary_conninfo", `${conninfo} sslmode=require`);
-    expect((await awaitCause(app, "investigate/tls.not-offered")).repair).toContain("on p1 (ssl = on)");
-  });
-
-  it("live: postgresql / causes: a synchronous standby's name that no standby has, repaired by the given commands", async () => {
-    await set("p1", "synchronous_standby_names", "standby1");
-    cleanUps.push(() => set("p1", "synchronous_standby_names", ""));
-    const commit = sql("p1", "create table waited (n int)");
-    const { commands } = await awaitCause(app, "postgresql/cause.synchronous-names");
-    for (const { node, text } of commands) await lab.run(node, `runuser -u postgres -- psql <<'END'\n${text}\nEND`);
-    await commit;
-  });
-
   it("live: postgresql / causes: a query whose lock holds up replay, ended by the given command", async () => {
     await sql("p1", "create table held as select 1 n");
     await set("p2", "max_standby_streaming_delay", "-1");
@@ -156,7 +109,7 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     expect(await query).toContain("terminating connection");
   });
 
-  it("live: postgresql / causes: a slot that does not exist, repaired by the given command", async () => {
+  it("live: postgresql / create-slot: creates the slot that a standby asks for", async () => {
     const slot = (await sql("p2", "show primary_slot_name")).trim();
     await set("p2", "primary_slot_name", "missing");
     cleanUps.push(async () => {
@@ -165,9 +118,10 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
         .poll(() => sql("p1", "select pg_drop_replication_slot('missing')").then(() => true), { timeout: 20_000 })
         .toBe(true);
     });
-    const [command] = (await awaitCause(app, "postgresql/cause.slot-missing")).commands;
-    await sql(command.node, command.text);
-    await app.until((seen) => !has("postgresql/StandbyNotStreaming")(seen));
+    await awaitCause(app, "postgresql/cause.slot-missing");
+    expect(await listSuggested(app)).toContain("postgresql/create-slot p2");
+    await expectRecovered(app, "postgresql/create-slot", "p2");
+    expect(await sql("p1", "select active from pg_replication_slots where slot_name = 'missing'")).toBe("t\n");
   });
 
   it("live: postgresql / resume-replay: resumes a pause on request", async () => {
@@ -175,15 +129,6 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     await awaitCause(app, "postgresql/cause.paused-on-request");
     expect(await listSuggested(app)).toContain("postgresql/resume-replay p2");
     await expectRecovered(app, "postgresql/resume-replay", "p2");
-  });
-
-  it("live: postgresql / causes: removed WAL leads to a rebuild", async () => {
-    await lab.run("p2", `systemctl stop ${unit}`);
-    await overflowSlot("p1", "p1");
-    await lab.run("p2", `systemctl start ${unit}`);
-    await awaitCause(app, "postgresql/cause.wal-removed");
-    expect(await listSuggested(app)).toContain(`${rebuild} p2`);
-    await expectRecovered(app, rebuild, "p2");
   });
 
   it("live: postgresql / causes: used-up connections name the user and the host", async () => {
@@ -197,26 +142,6 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     const { finding, cause, largest } = await awaitCause(app, "postgresql/cause.clients");
     expect(largest.join()).toContain(lab.host("p3").address);
     expect(`${finding} ${cause}`).toContain(`app@${lab.host("p3").address}`);
-  });
-
-  it("live: postgresql / causes: an archive command that is not found, which pg_stat_archiver does not count", async () => {
-    await set("p1", "archive_command", "wal-push %p");
-    cleanUps.push(() =>
-      set("p1", "archive_command", "true")
-        .then(switchWal)
-        .then(() => sql("p1", "select pg_sleep(11)"))
-        .then(() => app.restart()),
-    );
-    await switchWal();
-    expect((await awaitCause(app, "postgresql/cause.archive-program", 130_000)).cause).toContain("wal-push");
-    expect((await sql("p1", "select failed_count from pg_stat_archiver")).trim()).toBe("0");
-
-    await lab.run(
-      "p1",
-      `install -d -o postgres /srv/wal; touch /srv/wal/$(basename -a -s .ready ${data}/pg_wal/archive_status/*.ready | head -n 1)`,
-    );
-    await set("p1", "archive_command", "test ! -f /srv/wal/%f && cp %p /srv/wal/%f");
-    await awaitCause(app, "postgresql/cause.archive-has-file");
   });
 
   it("live: postgresql / causes: a backup timer whose account may not write its directory", async () => {

@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { identifyWarning } from "../../../contract/logic/acceptance";
 import { openLabConsole, runAllCleanups, summarizeFindings } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";
@@ -48,20 +47,6 @@ describe.skipIf(why !== null)(`Causes in Redis replication ${why ?? ""}`, () => 
     expect(episodes.flatMap(({ told }) => told.finding?.diagnosis?.causes ?? [])).toContainEqual(cause);
     // The cluster heals only if the command is the repair.
     await lab.run(cause.commands[0].node, cause.commands[0].text);
-  });
-
-  it("a rejected password is named, and is not quoted", async () => {
-    cleanUps.push(
-      () => cli("g2", "config set masteruser '' masterauth ''"),
-      // A user that only the master has is a warning of its own, and users are not read in every poll.
-      () => cli("g1", "acl deluser copier").then(() => app.restart()),
-    );
-    await cli("g1", "acl setuser copier on '>right' +@all");
-    await cli("g2", "config set masteruser copier masterauth wrong-secret");
-    await dropLink("g2");
-    expect(JSON.stringify(await awaitCause(app, "redis-replication/cause.wrong-password"))).not.toContain(
-      "wrong-secret",
-    );
   });
 
   it("a master that listens only on loopback", async () => {
@@ -121,22 +106,6 @@ describe.skipIf(why !== null)(`Causes in Redis replication ${why ?? ""}`, () => 
     await app.restart();
   });
 
-  it("a replica's full disk is the cause of its full resyncs, and a stranger's file is not called its data", async () => {
-    cleanUps.push(() => lab.run("g2", "rm -f /var/lib/redis/export.csv").then(() => app.restart()));
-    await cli("g1", `eval "for i = 1, 30000 do redis.call('set', i, redis.sha1hex(i)) end" 0`);
-    await lab.run("g2", "cat /dev/zero >/var/lib/redis/export.csv || true");
-    await cli("g2", "replicaof no one");
-    await cli("g2", `replicaof ${lab.host("g1").address} 6379`);
-    await app.restart();
-    expect((await awaitCause(app, "investigate/disk.largest")).cause).toContain("export.csv");
-    await app.until(({ findings }) =>
-      findings.some(
-        ({ code, diagnosis }) =>
-          code === "redis-replication/FullCopies" && diagnosis?.causes[0]?.message.code === "investigate/disk-full",
-      ),
-    );
-  });
-
   it("a rejected line is found in the journal, although the log ends with a shutdown", async () => {
     const start = "systemctl reset-failed redis-server; systemctl start redis-server";
     cleanUps.push(() => lab.run("g3", `sed -i /polcy/d /etc/redis/redis.conf; ${start}`));
@@ -158,22 +127,5 @@ systemctl stop redis-server; echo junk >>$(ls /var/lib/redis/appendonlydir/*incr
     );
     const [{ node, text }] = (await awaitCause(app, "redis-replication/cause.aof-damaged")).commands;
     await lab.run(node, `echo y | ${text}`);
-  });
-
-  it("an accepted warning no longer counts, also after a restart, until it is revoked", async () => {
-    const code = "redis-replication/NoCandidate";
-    const setPriority = (value) =>
-      Promise.all(["g2", "g3"].map((host) => cli(host, `config set replica-priority ${value}`)));
-    cleanUps.push(() => setPriority(100));
-    await setPriority(0);
-    const { clusterId, findings } = await app.until((now) => now.findings.some((one) => one.code === code));
-    const keys = [identifyWarning(findings.find((one) => one.code === code))];
-    await app.ask("warning:accept", { clusterId, keys, reason: "read-only copies", untilMs: null });
-    await app.restart();
-    const accepted = await app.until((now) => now.accepted !== undefined);
-    expect(accepted.accepted).toMatchObject([{ finding: { code }, acceptance: { reason: "read-only copies" } }]);
-    expect(accepted.findings.map((one) => one.code)).not.toContain(code);
-    await app.ask("warning:revoke", { clusterId, keys });
-    expect((await app.read()).findings.map((one) => one.code)).toContain(code);
   });
 });

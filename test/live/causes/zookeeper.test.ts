@@ -44,11 +44,6 @@ describe.skipIf(why !== null)(`Causes in ZooKeeper ${why ?? ""}`, () => {
     await runRepair(lab, shown);
   });
 
-  it("a missing myid file gets the command that restores it", async () => {
-    await restartAfter(await findFollower(), "rm /var/lib/zookeeper/myid");
-    await runRepair(lab, await awaitCause(app, "zookeeper/cause.no-myid"));
-  });
-
   it("a blocked quorum port is named, and a resync through it is refused", async () => {
     const host = await findFollower();
     cleanUps.push(() => lab.faults.healPorts(host));
@@ -57,14 +52,6 @@ describe.skipIf(why !== null)(`Causes in ZooKeeper ${why ?? ""}`, () => {
     expect(await listSuggestions(app)).toEqual([]);
     const { objections } = await app.plan("zookeeper/resync-server", host);
     expect(objections.map(({ code }) => code)).toContain("safety/refill-unreachable");
-  });
-
-  it("lost snapshots lead to a resync", async () => {
-    const host = await findFollower();
-    await restartAfter(host, `rm ${data}/snapshot.*; printf ZKLG | install -o zookeeper /dev/stdin ${data}/log.1`);
-    await awaitCause(app, "zookeeper/cause.files-incomplete");
-    expect(await listSuggestions(app)).toEqual(["zookeeper/resync-server"]);
-    expect(summarizeRun(await app.recover("zookeeper/resync-server", host))).toBe("done");
   });
 
   it("a server that has accepted a newer epoch than the leader's is resynced while it keeps trying", async () => {

@@ -46,15 +46,6 @@ export async function startDrillClient(lab: Lab, target: DrillTarget): Promise<W
   };
 }
 
-/** Writes through whichever host accepts, as the clients of a quorum do. */
-export function createRetryingClient(
-  hosts: readonly string[],
-  write: (host: string) => Promise<unknown>,
-): WritingClient {
-  const writeToAny = () => Promise.any(hosts.map((host) => write(host).then(() => host)));
-  return { waitForWrite: () => vi.waitFor(writeToAny, { timeout: writeTimeoutMs, interval: 500 }) };
-}
-
 function listGapsMs(writes: readonly { readonly acknowledgedAt: number }[], sinceMs: number): readonly number[] {
   const times = writes
     .map(({ acknowledgedAt }) => performance.timeOrigin + acknowledgedAt)

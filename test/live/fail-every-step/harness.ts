@@ -80,11 +80,6 @@ export function killLeader(unit: string): NonNullable<Recovery["causeOutage"]> {
   };
 }
 
-export const switchOffLeader: NonNullable<Recovery["causeOutage"]> = async ({ lab }, host) => {
-  await lab.faults.switchOff(host);
-  return () => lab.faults.switchOn(host);
-};
-
 /**
  * After a failed step of planned work, clients must write again with no operator's help, and lose nothing. In an outage,
  * the run must have continued to a new leader, or else be possible again. Evenkeel's own advice must then heal the cluster.

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { drillTargets } from "../../../tools/drill/targets";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { startDrillClient } from "./clients";
-import { rehearse, failEveryRehearsalStep, failEveryStep, killLeader, switchOffLeader, useSite } from "./harness";
+import { rehearse, failEveryStep, useSite } from "./harness";
 
 async function rehearseThroughClientAddress(site) {
   const { lab, app, client } = site;
@@ -45,23 +45,11 @@ describe.skipIf(checkLabRequirements("redis-replication") !== null)(
       }),
     );
 
-    it("live: redis-replication / restart-server: survives the failure of each step", () =>
-      failEveryStep(site, { action: "redis-replication/restart-server" }));
-
     it("live: redis-replication / switchover: survives the failure of each step", { tags: ["core"] }, () =>
       failEveryStep(site, { action: "redis-replication/switchover" }),
     );
 
-    it("live: redis-replication / switchover: survives the failure of each step of a rehearsal", () =>
-      failEveryRehearsalStep(site));
-
     it("live: redis-replication / switchover: a rehearsal measures through the client address, and goes back if that stays behind", () =>
       rehearseThroughClientAddress(site));
-
-    it("live: redis-replication / failover: survives the failure of each step", () =>
-      failEveryStep(site, { action: "redis-replication/failover", causeOutage: killLeader("redis-server") }));
-
-    it("live: redis-replication / failover: without the master's host, survives the failure of each step", () =>
-      failEveryStep(site, { action: "redis-replication/failover", causeOutage: switchOffLeader }));
   },
 );

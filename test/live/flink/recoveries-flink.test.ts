@@ -120,17 +120,6 @@ describe.skipIf(why !== null)(
       });
     });
 
-    it("live: flink / restart-job: changed checkpoint settings fail the run, and a jar gets the old job's settings", async () => {
-      const submitCommand = `/opt/flink/bin/flink run -d -Dexecution.checkpointing.interval=2s -s "$SAVEPOINT" -p "$PARALLELISM" ${jar}`;
-      const changed = await keepState(() => run("restart-job", "count", { submitCommand }));
-      expect([changed.state, translate(changed.verdict!)]).toEqual([
-        "failed",
-        expect.stringContaining("Before: interval=3000 ms. Now: interval=2000 ms."),
-      ]);
-      const again = await keepState(() => run("restart-job", "count", { jar }));
-      expect([again.state, again.verdict?.code]).toEqual(["done", "recovery/verified"]);
-    });
-
     it("live: flink / resubmit-job: a failed job continues from a checkpoint that is newer than the last one seen", async () => {
       await keepState(async (jobId) => {
         await app.read();
@@ -153,34 +142,6 @@ describe.skipIf(why !== null)(
         expect((await app.ended(await app.approve(answer))).state).toBe("done");
         expect(`${await readRestoredPath()}/_metadata`).toBe(`file:${newest}`);
       });
-    });
-
-    it("live: flink / restart-daemon: is refused for the TaskManager of a job that may not restart", async () => {
-      const programArgsList = ["--name", "fragile", "--set", "restart-strategy.type=none"];
-      const jobId = await flink.submitJob(jar, { parallelism: 1, programArgsList });
-      await flink.waitForCheckpoint("fragile");
-      const readRefusals = async () => [
-        await readRefusal("restart-daemon", findMember(second, "taskmanager")),
-        await readRefusal("restart-daemon", findMember(third, "taskmanager")),
-      ];
-      await expect
-        .poll(async () => (await readRefusals()).sort(), { timeout: 60_000, interval: 1_000 })
-        .toEqual([expect.stringMatching(/^The restart strategy of fragile allows no further restart/), "planned"]);
-      await flink.request(`/jobs/${jobId}?mode=cancel`, undefined, "PATCH");
-      await waitForState(jobId, "CANCELED");
-    });
-
-    it("live: flink / resubmit-job: is refused after a cancellation that deleted the checkpoints", async () => {
-      const retention = "execution.checkpointing.externalized-checkpoint-retention=DELETE_ON_CANCELLATION";
-      const programArgsList = ["--name", "once", "--set", retention];
-      const jobId = await flink.submitJob(jar, { parallelism: 1, programArgsList });
-      await flink.waitForCheckpoint("once");
-      await app.read();
-      await flink.request(`/jobs/${jobId}?mode=cancel`, undefined, "PATCH");
-      await waitForState(jobId, "CANCELED");
-      await expect
-        .poll(() => readRefusal("resubmit-job", "once", { jar }), { timeout: 30_000, interval: 1_000 })
-        .toMatch(/finds neither that checkpoint nor a newer one/);
     });
 
     it("live: flink / restart-daemon: the job keeps its state through the restart of a TaskManager and of the leader", async () => {

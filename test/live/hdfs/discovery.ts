@@ -13,6 +13,7 @@ import {
   getFindingParams,
   listOffered,
 } from "./cluster";
+import { expectNoTracesOn } from "../traces/traces";
 
 export function defineDiscoveryScenarios(): void {
   it("live: hdfs / A: finds every daemon from a host that has no NameNode", async () => {
@@ -89,6 +90,10 @@ export function defineDiscoveryScenarios(): void {
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
     for (const name of ["waiting", "handlers", "handlersUsed", "queueTime", "callTime", "connections", "heap"])
       expect(names).toContain(`hdfs/figure.${name}`);
+  });
+
+  it("live: hdfs / no-traces: watch, status, an examination and readiness cause no warning", async () => {
+    await expectNoTracesOn(lab, "hdfs");
   });
 
   it("live: hdfs / roll-edits: the active NameNode starts a new edit log segment", async () => {

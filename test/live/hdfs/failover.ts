@@ -52,27 +52,35 @@ export function defineFailoverScenarios(): void {
     expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${old}:namenode`))).toBe("done");
   });
 
-  it("live: hdfs / standby-hung: an unresponsive standby is reported as hung, not down, and can be killed and started", async () => {
-    const standby = otherThan(await waitForHealthyActive());
-    await lab.faults.hang(standby, "hadoop-hdfs-namenode");
-    cleanUps.push(() => lab.faults.revive(standby, "hadoop-hdfs-namenode"));
-    await console.until(hasOnly("degraded hdfs/DaemonHung"));
-    await recordCase("standby-hung", "The standby NameNode was stopped by SIGSTOP.", () => pause(1_000));
-    expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${standby}:namenode`))).toBe("done");
-  });
+  it(
+    "live: hdfs / standby-hung: an unresponsive standby is reported as hung, not down, and can be killed and started",
+    { tags: ["recording"] },
+    async () => {
+      const standby = otherThan(await waitForHealthyActive());
+      await lab.faults.hang(standby, "hadoop-hdfs-namenode");
+      cleanUps.push(() => lab.faults.revive(standby, "hadoop-hdfs-namenode"));
+      await console.until(hasOnly("degraded hdfs/DaemonHung"));
+      await recordCase("standby-hung", "The standby NameNode was stopped by SIGSTOP.", () => pause(1_000));
+      expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${standby}:namenode`))).toBe("done");
+    },
+  );
 
-  it("live: hdfs / controller-killed: a NameNode whose failover controller died loses the active role, and a recovery starts the controller", async () => {
-    const old = await waitForHealthyActive();
-    await kill(old, "zkfc");
-    const seen = await console.until(
-      (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/FailoverControllerStopped")(now),
-    );
-    // No NameNode could take over from the new active NameNode.
-    expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(await console.plan("hdfs/failover", `${old}:namenode`)).toMatchObject({ state: "refused" });
-    await recordCase("controller-killed", "The failover controller of the active NameNode was killed and kept dead.");
-    expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${old}:zkfc`))).toBe("done");
-  });
+  it(
+    "live: hdfs / controller-killed: a NameNode whose failover controller died loses the active role, and a recovery starts the controller",
+    { tags: ["recording"] },
+    async () => {
+      const old = await waitForHealthyActive();
+      await kill(old, "zkfc");
+      const seen = await console.until(
+        (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/FailoverControllerStopped")(now),
+      );
+      // No NameNode could take over from the new active NameNode.
+      expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
+      expect(await console.plan("hdfs/failover", `${old}:namenode`)).toMatchObject({ state: "refused" });
+      await recordCase("controller-killed", "The failover controller of the active NameNode was killed and kept dead.");
+      expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${old}:zkfc`))).toBe("done");
+    },
+  );
 
   it("live: hdfs / force-active: with two standbys and no failover controllers, starts one controller and forces its NameNode to become active", async () => {
     const first = await waitForHealthyActive();
@@ -100,30 +108,41 @@ export function defineFailoverScenarios(): void {
     await expect.poll(joined, { timeout: 120_000, interval: 500 }).not.toBe(before);
   });
 
-  it("live: hdfs / zookeeper-cut: an active NameNode that is cut off from ZooKeeper is replaced and does not count as a standby", async () => {
-    const old = await waitForHealthyActive();
-    await lab.faults.cutPort(old, 2181);
-    cleanUps.push(startControllers, () => lab.faults.healPorts(old));
-    const seen = await console.until(
-      (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NoZooKeeper")(now),
-    );
-    expect(getFindingParams(seen, "NoZooKeeper")).toMatchObject({ members: `${old}:zkfc` });
-    expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(listOffered(seen)).not.toContain(`failover ${old}:namenode`);
-    await recordCase("zookeeper-cut", "The host of the active NameNode was cut off from the client port of ZooKeeper.");
-  });
+  it(
+    "live: hdfs / zookeeper-cut: an active NameNode that is cut off from ZooKeeper is replaced and does not count as a standby",
+    { tags: ["recording"] },
+    async () => {
+      const old = await waitForHealthyActive();
+      await lab.faults.cutPort(old, 2181);
+      cleanUps.push(startControllers, () => lab.faults.healPorts(old));
+      const seen = await console.until(
+        (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NoZooKeeper")(now),
+      );
+      expect(getFindingParams(seen, "NoZooKeeper")).toMatchObject({ members: `${old}:zkfc` });
+      expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
+      expect(listOffered(seen)).not.toContain(`failover ${old}:namenode`);
+      await recordCase(
+        "zookeeper-cut",
+        "The host of the active NameNode was cut off from the client port of ZooKeeper.",
+      );
+    },
+  );
 
-  it("live: hdfs / zookeeper-lost: one finding reports that ZooKeeper has no quorum and that HDFS therefore cannot fail over", async () => {
-    const first = await waitForHealthyActive();
-    cleanUps.push(startControllers);
-    for (const host of ["h2", "h3"]) {
-      await lab.faults.kill(host, "zookeeper");
-      cleanUps.push(() => lab.faults.revive(host, "zookeeper"));
-    }
-    const seen = await console.until(hasOnly("degraded hdfs/ZooKeeperQuorumLost"));
-    expect(findActiveHost(seen)).toBe(first);
-    expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(listOffered(seen)).not.toContain(`failover ${otherThan(first)}:namenode`);
-    await recordCase("zookeeper-lost", "Two of three servers of ZooKeeper were killed.");
-  });
+  it(
+    "live: hdfs / zookeeper-lost: one finding reports that ZooKeeper has no quorum and that HDFS therefore cannot fail over",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyActive();
+      cleanUps.push(startControllers);
+      for (const host of ["h2", "h3"]) {
+        await lab.faults.kill(host, "zookeeper");
+        cleanUps.push(() => lab.faults.revive(host, "zookeeper"));
+      }
+      const seen = await console.until(hasOnly("degraded hdfs/ZooKeeperQuorumLost"));
+      expect(findActiveHost(seen)).toBe(first);
+      expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
+      expect(listOffered(seen)).not.toContain(`failover ${otherThan(first)}:namenode`);
+      await recordCase("zookeeper-lost", "Two of three servers of ZooKeeper were killed.");
+    },
+  );
 }

@@ -86,29 +86,27 @@ export function defineFencingScenarios(): void {
     await console.until((now) => findActiveHost(now) !== "");
   });
 
-  it("live: hdfs / restart-storm: reports a DataNode that crashes repeatedly", async () => {
-    await lab.faults.crash("h3", "hadoop-hdfs-datanode", 0);
-    cleanUps.push(() => lab.faults.revive("h3", "hadoop-hdfs-datanode"));
-    const kills = setInterval(() => void lab.attempt("h3", "systemctl kill -s KILL hadoop-hdfs-datanode"), 1_000);
-    cleanUps.push(() => Promise.resolve(clearInterval(kills)));
-    expect(summarizeFindings(await console.until(has("degraded hdfs/KeepsRestarting")))).toContain(
-      "degraded hdfs/KeepsRestarting",
-    );
-  });
+  it(
+    "live: hdfs / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("h2:journalnode", { httpPort: 9999 });
+      cleanUps.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
+      await console.until(hasOnly("unknown hdfs/DaemonNotRead"));
+      await recordCase("refused", "The port of one JournalNode's web server is wrong.");
+    },
+  );
 
-  it("live: hdfs / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped", async () => {
-    await console.change("h2:journalnode", { httpPort: 9999 });
-    cleanUps.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
-    await console.until(hasOnly("unknown hdfs/DaemonNotRead"));
-    await recordCase("refused", "The port of one JournalNode's web server is wrong.");
-  });
-
-  it("live: hdfs / garbled: another service on the port is not mistaken for Hadoop", async () => {
-    await console.change("h2:journalnode", { httpPort: 22 });
-    cleanUps.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
-    await console.until(hasOnly("unknown hdfs/DaemonNotRead"));
-    await recordCase("garbled", "The port of one JournalNode's web server is that of its host's SSH service.");
-  });
+  it(
+    "live: hdfs / garbled: another service on the port is not mistaken for Hadoop",
+    { tags: ["recording"] },
+    async () => {
+      await console.change("h2:journalnode", { httpPort: 22 });
+      cleanUps.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
+      await console.until(hasOnly("unknown hdfs/DaemonNotRead"));
+      await recordCase("garbled", "The port of one JournalNode's web server is that of its host's SSH service.");
+    },
+  );
 
   it("live: hdfs / leader-slow: a slow active NameNode that still serves writes is not reported as hung, and no failover is offered", async () => {
     const first = await waitForHealthyActive();

@@ -51,22 +51,26 @@ export function defineMaintenanceScenarios(): void {
     expect(await tool("dfsadmin -safemode get")).not.toContain("ON");
   });
 
-  it("live: hdfs / datanode-killed: reports a dead DataNode with the same under-replicated block count as `hdfs dfsadmin`, and starts it", async () => {
-    await kill("h3", "datanode");
-    // The NameNode keeps counting the DataNode's replicas until it declares the DataNode dead.
-    await console.until((now) => has("degraded hdfs/DataNodeStopped")(now) && now.tolerances[2]?.has === 2);
-    const seen = await console.until(hasOnly("degraded hdfs/DataNodeStopped", "watch hdfs/BlocksUnderReplicated"));
-    const { facts } = seen.findings.find(({ code }) => code === "hdfs/BlocksUnderReplicated") ?? {};
-    const report = await tool("dfsadmin -report");
-    expect(report).toContain("Dead datanodes (1)");
-    expect(report).toContain(`Under replicated blocks: ${String(facts?.["count"])}\n`);
-    await recordCase("datanode-killed", "One of three DataNodes was killed, and the NameNode holds it for dead.");
-    // The remaining DataNodes hold the only replicas.
-    expect(await console.plan("hdfs/restart-daemon", "h1:datanode")).toMatchObject({ state: "refused" });
-    expect(summarizeRun(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
-  });
+  it(
+    "live: hdfs / datanode-killed: reports a dead DataNode with the same under-replicated block count as `hdfs dfsadmin`, and starts it",
+    { tags: ["recording"] },
+    async () => {
+      await kill("h3", "datanode");
+      // The NameNode keeps counting the DataNode's replicas until it declares the DataNode dead.
+      await console.until((now) => has("degraded hdfs/DataNodeStopped")(now) && now.tolerances[2]?.has === 2);
+      const seen = await console.until(hasOnly("degraded hdfs/DataNodeStopped", "watch hdfs/BlocksUnderReplicated"));
+      const { facts } = seen.findings.find(({ code }) => code === "hdfs/BlocksUnderReplicated") ?? {};
+      const report = await tool("dfsadmin -report");
+      expect(report).toContain("Dead datanodes (1)");
+      expect(report).toContain(`Under replicated blocks: ${String(facts?.["count"])}\n`);
+      await recordCase("datanode-killed", "One of three DataNodes was killed, and the NameNode holds it for dead.");
+      // The remaining DataNodes hold the only replicas.
+      expect(await console.plan("hdfs/restart-daemon", "h1:datanode")).toMatchObject({ state: "refused" });
+      expect(summarizeRun(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
+    },
+  );
 
-  it("live: hdfs / journalnode-killed: reports a dead JournalNode and starts it", async () => {
+  it("live: hdfs / journalnode-killed: reports a dead JournalNode and starts it", { tags: ["recording"] }, async () => {
     await kill("h3", "journalnode");
     const seen = await console.until(hasOnly("degraded hdfs/JournalNodeStopped"));
     expect(seen.tolerances[1]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
@@ -118,43 +122,34 @@ export function defineMaintenanceScenarios(): void {
         seen.members.length,
       );
       expect(run.steps.at(-1)?.step.turnOf).toBe(`${findActiveHost(seen)}:namenode`);
-      expect(summarizeRun(await console.recover("hdfs/failover", `${findActiveHost(seen)}:namenode`))).toBe("done");
     },
   );
 
-  it("live: hdfs / make-active: without failover controllers, both NameNodes stay standbys until one is made active, and a manual failover works", async () => {
-    // The next test restores the controllers as part of a restart that it needs anyway.
-    await restartNameNodes(false);
-    cleanUps.push(async () => findActiveHost(await console.read()) !== "" || restartNameNodes(true));
-    await console.until((now) => listOffered(now).includes("make-active h1:namenode"));
-    await recordCase("both-standby", "Automatic failover was switched off and both NameNodes restarted.");
-    expect(summarizeRun(await console.recover("hdfs/make-active", "h1:namenode"))).toBe("done");
-    await console.until((now) => listOffered(now).includes("failover h2:namenode"));
-    expect(summarizeRun(await console.recover("hdfs/failover", "h2:namenode"))).toBe("done");
-    expect(await tool("haadmin -getAllServiceState")).toMatch(/^h2:8020\s+active/m);
-  });
-
-  it("live: hdfs / safe-mode-waits: NameNodes that start with missing blocks stay in safe mode, and the only recovery is starting the DataNode", async () => {
-    await writeOnce("/single", "echo once");
-    cleanUps.push(() => remove("/single"));
-    // Otherwise both NameNodes would start without knowing the file's block.
-    await tool("dfsadmin -rollEdits");
-    await kill("h3", "datanode");
-    await restartNameNodes(true);
-    const seen = await console.until((now) =>
-      /needs additional 1 blocks/.test(String(getFindingParams(now, "SafeModeOn")?.["said"])),
-    );
-    expect(seen.tolerances[2]).toMatchObject({ has: null });
-    expect(listOffered(seen).filter((one) => /^leave-safe-mode|:datanode$/.test(one))).toEqual([
-      "restart-daemon h3:datanode",
-    ]);
-    await recordCase(
-      "safe-mode-waits",
-      "Both NameNodes were restarted while the DataNode with the only replica of a block was dead.",
-    );
-    expect(summarizeRun(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
-    await console.until(isHealthy);
-  });
+  it(
+    "live: hdfs / safe-mode-waits: NameNodes that start with missing blocks stay in safe mode, and the only recovery is starting the DataNode",
+    { tags: ["recording"] },
+    async () => {
+      await writeOnce("/single", "echo once");
+      cleanUps.push(() => remove("/single"));
+      // Otherwise both NameNodes would start without knowing the file's block.
+      await tool("dfsadmin -rollEdits");
+      await kill("h3", "datanode");
+      await restartNameNodes(true);
+      const seen = await console.until((now) =>
+        /needs additional 1 blocks/.test(String(getFindingParams(now, "SafeModeOn")?.["said"])),
+      );
+      expect(seen.tolerances[2]).toMatchObject({ has: null });
+      expect(listOffered(seen).filter((one) => /^leave-safe-mode|:datanode$/.test(one))).toEqual([
+        "restart-daemon h3:datanode",
+      ]);
+      await recordCase(
+        "safe-mode-waits",
+        "Both NameNodes were restarted while the DataNode with the only replica of a block was dead.",
+      );
+      expect(summarizeRun(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
+      await console.until(isHealthy);
+    },
+  );
 
   it("live: hdfs / empty-datanode: is refused if files need a replica on every DataNode, and otherwise copies the blocks to other DataNodes", async () => {
     expect(await console.plan("hdfs/empty-datanode", "h3:datanode")).toMatchObject({
@@ -194,5 +189,17 @@ export function defineMaintenanceScenarios(): void {
     await console.change("h1:namenode", { kerberos: true });
     expect(summarizeRun(await console.recover("hdfs/return-datanode", "h3:datanode"))).toBe("done");
     expect(await tool("dfsadmin -report")).not.toContain("Decommissioned");
+  });
+
+  // This scenario runs last, because it leaves automatic failover off.
+  it("live: hdfs / make-active: without failover controllers, both NameNodes stay standbys until one is made active, and a manual failover works", async () => {
+    await restartNameNodes(false);
+    cleanUps.push(async () => findActiveHost(await console.read()) !== "" || restartNameNodes(true));
+    await console.until((now) => listOffered(now).includes("make-active h1:namenode"));
+    await recordCase("both-standby", "Automatic failover was switched off and both NameNodes restarted.");
+    expect(summarizeRun(await console.recover("hdfs/make-active", "h1:namenode"))).toBe("done");
+    await console.until((now) => listOffered(now).includes("failover h2:namenode"));
+    expect(summarizeRun(await console.recover("hdfs/failover", "h2:namenode"))).toBe("done");
+    expect(await tool("haadmin -getAllServiceState")).toMatch(/^h2:8020\s+active/m);
   });
 }

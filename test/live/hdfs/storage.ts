@@ -16,6 +16,8 @@ import {
   remove,
   listOffered,
 } from "./cluster";
+import { verifyData } from "../../../tools/lab/verification";
+import { listOpenDrift } from "../verify/helpers";
 
 const balanceOf = ({ balances }: Assessment, name: string) =>
   balances.find(({ measure }) => measure === `hdfs/balance.${name}`);
@@ -37,12 +39,28 @@ async function corruptBlock(): Promise<Assessment> {
 }
 
 export function defineStorageScenarios(): void {
-  it("live: hdfs / corrupt-block: reports a block whose only replica is corrupt, and names its file", async () => {
-    const seen = await corruptBlock();
-    expect(getFindingParams(seen, "BlocksMissing")).toEqual({ count: 1, files: "/damaged", fileCount: 1 });
-    expect(getFindingParams(seen, "BlocksCorrupt")).toEqual({ count: 1 });
-    await recordCase("corrupt-block", "The only replica of a block was changed on its disk, and then read.");
+  it("live: hdfs / verify-data: blocks that no scanner has read are not called verified", async () => {
+    // The scanners made their pass before the first file was written.
+    const { current } = await verifyData(console);
+    expect.soft(current).toMatchObject({ result: "partial", reason: null });
+    expect.soft(current?.coverage).toBeLessThan(0.1);
+    const file = "/etc/hadoop/conf/hdfs-site.xml";
+    const property = "<property><name>dfs.datanode.handler.count</name><value>77</value></property>";
+    cleanUps.push(() => lab.run("h1", `cp -p /root/site ${file}`));
+    await lab.run("h1", `cp -p ${file} /root/site; sed -i 's|</configuration>|${property}&|' ${file}`);
+    expect(await listOpenDrift(console)).toEqual(["at-restart dfs.datanode.handler.count"]);
   });
+
+  it(
+    "live: hdfs / corrupt-block: reports a block whose only replica is corrupt, and names its file",
+    { tags: ["recording"] },
+    async () => {
+      const seen = await corruptBlock();
+      expect(getFindingParams(seen, "BlocksMissing")).toEqual({ count: 1, files: "/damaged", fileCount: 1 });
+      expect(getFindingParams(seen, "BlocksCorrupt")).toEqual({ count: 1 });
+      await recordCase("corrupt-block", "The only replica of a block was changed on its disk, and then read.");
+    },
+  );
 
   it("live: hdfs / check-files: fsck lists the corrupt file and counts the mis-replicated blocks", async () => {
     await corruptBlock();

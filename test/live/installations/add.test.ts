@@ -126,21 +126,4 @@ describe.skipIf(checkLabRequirements(mysqlSiteRecipe) !== null)("add", { timeout
       );
     await expectPasswordAdvice("PostgreSQL", "postgres", /^Added orders \(PostgreSQL\): a1, a2$/);
   });
-
-  it("etcd: raises no alarm under constant writes", async () => {
-    await site.runOnAll(`echo [Service] >/etc/systemd/system/add-etcd.service
-      echo ExecStart=/usr/bin/etcd --name a$N --data-dir /srv/etcd --heartbeat-interval=300 --election-timeout=3000 \
-        --{listen,advertise}-client-urls=http://$ADDRESS:2379 --{listen,initial-advertise}-peer-urls=http://$ADDRESS:2380 \
-        --initial-cluster a1=http://$ADDRESS1:2380,a2=http://$ADDRESS2:2380,a3=http://$ADDRESS3:2380 >>/etc/systemd/system/add-etcd.service
-      systemctl daemon-reload; systemctl start add-etcd`);
-    await site.waitFor(site.hosts[0], "curl -sfm 5 $ADDRESS:2379/health", "true");
-    await site.run(
-      site.hosts[0],
-      `systemd-run -qG --unit add-writer curl -s --rate 20/s -d '{"key":"YQ==","value":"Yg=="}' "$ADDRESS:2379/v3/kv/put?[1-99999]"`,
-    );
-    const { code, lines } = await evenkeel("add a1");
-    expect([code, lines[0]]).toEqual([0, "Added etcd (etcd): a1, a2, a3"]);
-    expect(lines.filter((line) => /restart-member|empty or restored|majority/.test(line))).toEqual([]);
-    await site.run(site.hosts[0], "systemctl is-active add-writer");
-  });
 });

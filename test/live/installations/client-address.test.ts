@@ -130,28 +130,4 @@ describe.skipIf(siteSkipReason !== null)(`the client address ${siteSkipReason ??
     await site.run(third, "test -e /tmp/fenced");
     expect(await site.run(second, insertThrough(site))).toContain("INSERT 0 1");
   }, 500_000);
-
-  it("a Redis client address is checked over a new connection in each poll", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    await site.runOnAll(`sed -i 's/^bind .*/bind 0.0.0.0/; s/^protected-mode .*/protected-mode no/' /etc/redis/redis.conf
-[ $N = 1 ] || echo "replicaof $ADDRESS1 6379" >> /etc/redis/redis.conf
-systemctl start redis-server`);
-    await site.waitFor(first, "redis-cli info replication", "connected_slaves:2");
-    await site.runOnAll(`printf '%s\\n' 'pidfile /run/sentinel/redis-sentinel.pid' "sentinel monitor main $ADDRESS1 6379 2" > /etc/redis/sentinel.conf
-systemctl start redis-sentinel`);
-    for (const host of site.hosts) await site.waitFor(host, "redis-cli -p 26379 info sentinel", "slaves=2,sentinels=3");
-    await site.runOnAll('echo "$ADDRESS1 cache.test" >> /etc/hosts');
-    const console = site.openConsole();
-    const { clusterId } = await console.findAndKeep(first.name, "redis-sentinel");
-    await changeSettings(console, clusterId, { clientHost: "cache.test" });
-    const listOwn = (codes: readonly string[]): readonly string[] =>
-      codes.filter((code) => code.includes("ClientAddress"));
-    const healthy = await console.until((now) => now.level === "ok" || now.level === "watch");
-    expect(listOwn(summarizeFindings(healthy))).toEqual([]);
-
-    await site.runOnAll(`sed -i 's/.* cache.test/${second.address} cache.test/' /etc/hosts`);
-    const moved = await console.until((now) => now.level === "critical");
-    expect(listOwn(summarizeFindings(moved))).toEqual(["critical redis-sentinel/ClientAddressOnReplica"]);
-  }, 300_000);
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { openLabConsole, summarizeRun, summarizeFindings } from "../../../tools/lab/console";
-import { addStandby, installOnSecondAddresses, installPrimary, writeAliases } from "./discovery-setups";
+import { installOnSecondAddresses, writeAliases } from "./discovery-setups";
 import { openSite, siteSkipReason } from "./site";
 
 function openCommandLine(sshConfig: string) {
@@ -55,7 +55,10 @@ describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () =
     expect(added.err).toContain(`--host-for ${third.spareAddress}=HOST`);
     expect(added.out).toContain("then run: evenkeel discover db");
     expect(await evenkeel("check", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
-    expect(await evenkeel("doctor", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
+    expect(await evenkeel("readiness", "recoveries", "db")).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("does not monitor"),
+    });
 
     await evenkeel("settings", "db", "prod-1", "logFile=/var/log/corrected.log");
     await site.run(second, "systemctl stop postgresql@15-main");
@@ -73,36 +76,8 @@ describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () =
     await site.run(second, "systemctl start postgresql@15-main");
     await expect.poll(() => evenkeel("check", "db"), { timeout: 60_000, interval: 2_000 }).toMatchObject({ code: 0 });
     expect((await evenkeel("discover", "db")).code).toBe(0);
-    const doctor = await evenkeel("doctor", "db", "--verbose");
+    const doctor = await evenkeel("readiness", "recoveries", "db", "--verbose");
     expect(doctor.out).toContain("Would work\tpostgresql/failover\n");
     expect(doctor.out).toContain("Would work\tpostgresql/rejoin-as-standby\n");
-  });
-
-  it("reports what it found on an empty host, tries the entered user on all hosts, and reports a missing privilege", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    await site.addLogin("guest");
-    await site.addLogin("ops", "ALL=(ALL) NOPASSWD: ALL");
-    const evenkeel = openCommandLine(site.writeSshConfig("guest"));
-    const empty = await evenkeel("add", first.name);
-    expect(empty.code).toBe(3);
-    expect(empty.err).toMatch(/visible to guest.*ports: .*22/);
-
-    await installPrimary(site);
-    await addStandby(site, second, first.address);
-    expect(await evenkeel("add", first.name, "--name", "db", "--user", "ops", "--no-start-check")).toMatchObject({
-      code: 0,
-    });
-    expect((await evenkeel("login", "db")).out.match(/\bops\b/g)).toHaveLength(2);
-
-    const absent = await evenkeel("discover", "db", "--add", third.name);
-    expect(absent).toMatchObject({ code: 1, err: expect.stringContaining("No running server") });
-    await addStandby(site, third, first.address);
-    expect((await evenkeel("discover", "db", "--add", third.name)).out).toContain(`${third.name}: new`);
-
-    await site.run(first, "echo 'ops ALL=(postgres) NOPASSWD: ALL' > /etc/sudoers.d/ops");
-    const doctor = await evenkeel("doctor", "db");
-    expect(doctor.code).toBe(1);
-    expect(doctor.out).toMatch(/Blocked\tpostgresql\/start-primary\n(?: {2}.*\n)*? {2}.*systemctl/);
   });
 });

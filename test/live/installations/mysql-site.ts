@@ -9,7 +9,7 @@ export const mysqlSiteRecipe = "blank-mysql";
 /** This password needs quoting in the shell, in SQL and in an option file. */
 export const replicationPassword = String.raw`k33l's \pass`;
 export const rootPassword = "r00t #pa$s";
-export const applicationPassword = "sh0p";
+const applicationPassword = "sh0p";
 
 export interface MysqlInstallation {
   readonly site: Site;
@@ -26,8 +26,6 @@ interface Replication {
   readonly channel: readonly string[];
   /** Names the source by host name instead of by address. */
   readonly usesHostName?: boolean;
-  /** A statement whose first row has the primary's binary log file and position, for replication without GTIDs. */
-  readonly showPosition?: string;
 }
 
 const quoteSql = (text: string): string => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`;
@@ -40,10 +38,8 @@ rm -f /usr/{bin,sbin}/{maria,mysql,my_print}*`;
 /** Makes the first host the primary of the other two, and creates the table `shop.t`. */
 async function startReplication(installed: MysqlInstallation, replication: Replication): Promise<MysqlInstallation> {
   const { site, buildSql } = installed;
-  const { words, channel, usesHostName, showPosition } = replication;
+  const { words, channel, usesHostName } = replication;
   const [primary, ...replicas] = site.hosts;
-  const position = showPosition === undefined ? "" : await site.run(primary, buildSql(showPosition));
-  const [file, offset] = position.split("\t");
   const account = `'copier'@'${primary.address.replace(/\d+$/, "%")}'`;
   await site.run(
     primary,
@@ -56,7 +52,6 @@ CREATE DATABASE shop; CREATE TABLE shop.t (n INT PRIMARY KEY)`),
     `host = '${usesHostName ? primary.name : primary.address}'`,
     "user = 'copier'",
     `password = ${quoteSql(replicationPassword)}`,
-    ...(showPosition === undefined ? [] : [`log_file = '${file}'`, `log_pos = ${offset}`]),
     ...channel,
   ].map((option) => `${words}_${option}`);
   const follow =
@@ -74,7 +69,7 @@ const mariadbReplicationOptions = ["server-id = $N", "log-slave-updates", "$([ $
  * Debian's packages, set up as most guides describe: root logs in through unix_socket, the binary log is outside the
  * data directory, replication is asynchronous, and nothing sets report_host.
  */
-export async function installDebianMariadb(site: Site, { hasGtids = true } = {}): Promise<MysqlInstallation> {
+export async function installDebianMariadb(site: Site): Promise<MysqlInstallation> {
   const options = ["[mariadb]", "log_bin = /var/log/mysql/mariadb-bin", ...mariadbReplicationOptions];
   await site.runOnAll(`${addMysqlAccountScript}
 install -d -o mysql -g adm -m 2750 /var/log/mysql; install -d -o mysql /run/mysqld
@@ -90,8 +85,7 @@ systemctl -q enable --now mariadb`);
   return startReplication(installed, {
     words: "master",
     usesHostName: true,
-    channel: [`use_gtid = ${hasGtids ? "slave_pos" : "no"}`],
-    ...(!hasGtids && { showPosition: "SHOW MASTER STATUS" }),
+    channel: ["use_gtid = slave_pos"],
   });
 }
 
@@ -102,11 +96,7 @@ export const tarballAccount = "dbadmin";
  * A tarball under /data, started by hand with mysqld_safe on port 3307. Root has a password, and no MySQL program is on
  * the PATH. Version 5.7 is semi-synchronous, and the later versions replicate over TLS.
  */
-export async function installTarball(
-  site: Site,
-  version: string,
-  { hasGtids = true } = {},
-): Promise<MysqlInstallation> {
+export async function installTarball(site: Site, version: string): Promise<MysqlInstallation> {
   const [base, home] = [`/data/apps/mysql-${version}`, "/data/inst3307"];
   const isOld = version === "5.7";
   const options = [
@@ -123,7 +113,8 @@ export async function installTarball(
     "port = 3307",
     "server-id = 3307$N",
     "skip-name-resolve",
-    ...(hasGtids ? ["gtid-mode = on", "enforce-gtid-consistency = true"] : []),
+    "gtid-mode = on",
+    "enforce-gtid-consistency = true",
     ...(isOld ? ["log-slave-updates = 1", "innodb_log_file_size = 4M"] : []),
     ...(isOld ? ['plugin-load = "semisync_master.so;semisync_slave.so"', "rpl_semi_sync_slave_enabled = 1"] : []),
     "$([ $N = 1 ] || echo read_only = 1)",
@@ -145,8 +136,7 @@ runuser -l ${tarballAccount} -c 'cd ${base}; setsid nohup bin/mysqld_safe --defa
   };
   await startReplication(installed, {
     words: isOld ? "master" : "source",
-    channel: ["port = 3307", ...(hasGtids ? ["auto_position = 1"] : []), ...(isOld ? [] : ["ssl = 1"])],
-    ...(!hasGtids && { showPosition: "SHOW MASTER STATUS" }),
+    channel: ["port = 3307", "auto_position = 1", ...(isOld ? [] : ["ssl = 1"])],
   });
   if (isOld) await site.run(site.hosts[0], installed.buildSql("SET GLOBAL rpl_semi_sync_master_enabled = 1"));
   return installed;

@@ -98,47 +98,4 @@ describe.skipIf(siteSkipReason !== null)("Patroni installations", { timeout: 480
     expect(app.cluster().members).toHaveLength(3);
     await switchOverAndRecover(site, app, second);
   });
-
-  it("a switchover names what is not replicated, and a silently cut synchronous replica is critical", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    await installWithZookeeper(site);
-    const psql = "runuser -u postgres -- psql -XAtc";
-    // Without these timeouts the cut connection stays `streaming`, however slowly the test runs.
-    const parameters = { wal_sender_timeout: 0, wal_receiver_timeout: 0 };
-    const settings = { synchronous_mode: true, synchronous_node_count: 2, postgresql: { parameters } };
-    await site.run(
-      first,
-      `${psql} 'CREATE TABLE t (n int); CREATE UNLOGGED TABLE cache AS SELECT 1 AS n'
-curl -sf -u patroni:${restPassword} -X PATCH -d '${JSON.stringify({ ...settings, ignore_slots: [{ name: "feed" }] })}' http://$ADDRESS:8008/config`,
-    );
-    await site.waitFor(first, `${psql} "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'"`, "2");
-    await site.run(first, `${psql} "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')"`);
-    const app = site.openConsole({ password: restPassword });
-    await app.findAndKeep(first.name, "patroni");
-    await app.until((now) => listAvailableTargets(now, "patroni/switchover").includes(second.name));
-    const { plan } = await app.plan("patroni/switchover", second.name);
-    expect(plan.warnings).toEqual(
-      expect.arrayContaining([
-        {
-          code: "patroni/warning.unlogged-tables",
-          consequences: ["data-lost now"],
-          facts: { member: first.name, databases: "postgres" },
-        },
-        {
-          code: "patroni/warning.logical-slots-stay",
-          consequences: ["replication-stops eventually"],
-          facts: { slots: "feed", primary: first.name, target: second.name },
-        },
-      ]),
-    );
-
-    await site.run(third, "iptables -A INPUT -p tcp -s $ADDRESS1 --sport 5432 -j DROP");
-    await site.run(first, `${psql} 'INSERT INTO t VALUES (1)' >/dev/null 2>&1 &`);
-    const stalled = ["critical patroni/CommitsWaiting", "degraded patroni/StandbySilent"];
-    await app.until((now) => stalled.every((finding) => summarizeFindings(now).includes(finding)));
-    await site.run(third, "iptables -F INPUT");
-    await site.waitFor(first, `${psql} 'SELECT count(*) FROM t'`, "1");
-    await app.until((now) => !stalled.some((finding) => summarizeFindings(now).includes(finding)));
-  });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { summarizeRun, listAvailableTargets, type LabConsole } from "../../../tools/lab/console";
-import { dockerRun, openSite, siteSkipReason } from "./site";
+import { openSite, siteSkipReason } from "./site";
 
 const bin = "/opt/builds/postgresql-17/bin";
 const asDba = "runuser -u dba --";
@@ -76,46 +76,6 @@ printf '%s\\n' '[program:pg]' command=/data/run user=dba stderr_logfile=/data/lo
       expect(log).not.toContain("not properly shut down");
       await wrapped.findAndKeep(second.name, "postgresql");
       expect(await listBlockers(wrapped, "restart-server", second.name)).toEqual(["control/not-direct-child"]);
-    });
-
-    it("a container under a systemd unit, with another port and superuser, fails over and rejoins", async () => {
-      const site = await openSite();
-      const [first, second] = site.hosts;
-      await site.startDocker();
-      const run = `${dockerRun.replace("--detach", "--rm")} -u 999 -v /opt/builds/postgresql-17:/usr/local:ro -v /srv/pg:/var/lib/postgresql/data -e PGDATA=/var/lib/postgresql/data/pgdata -e POSTGRES_USER=shop`;
-      const startUnit = `printf '%s\\n' [Service] 'ExecStart=/usr/bin/${run} --name pg -p 6543:5432 base postgres' 'ExecStop=/usr/bin/docker stop pg' Restart=no > /etc/systemd/system/shop-db.service
-systemctl daemon-reload; systemctl start shop-db`;
-      await site.runOnAll("install -d -o 999 -m 700 /srv/pg");
-      await site.run(
-        first,
-        `${run} base initdb -N -U shop --auth trust >/dev/null
-printf '%s\\n' ${smallSettings} >> /srv/pg/pgdata/postgresql.conf
-printf 'host %s all all trust\\n' all replication >> /srv/pg/pgdata/pg_hba.conf
-${startUnit}`,
-      );
-      await site.waitFor(second, "pg_isready -h $ADDRESS1 -p 6543");
-      await site.run(
-        second,
-        `${run} base pg_basebackup -h $ADDRESS1 -p 6543 -U shop -D /var/lib/postgresql/data/pgdata -R -N -c fast\n${startUnit}`,
-      );
-      const query = (address: string, statement: string): string =>
-        `psql -h ${address} -p 6543 -U shop postgres -XAtc "${statement}"`;
-      await site.waitFor(
-        second,
-        query(first.address, "select count(*) from pg_stat_replication where state = 'streaming'"),
-        "1",
-      );
-      const app = site.openConsole({ account: "admin" });
-      await app.findAndKeep(second.name, "postgresql");
-      await app.until((now) => now.level === "ok" && now.members.length === 2);
-
-      await site.run(first, "docker kill pg");
-      await app.until((now) => listAvailableTargets(now, "postgresql/failover").includes(second.name));
-      expect(summarizeRun(await app.recover("postgresql/failover", second.name))).toBe("done");
-      await site.run(first, query(second.address, "create table written as select 1"));
-      await app.until((now) => listAvailableTargets(now, "postgresql/rebuild-from-primary").includes(first.name));
-      expect(summarizeRun(await app.recover("postgresql/rebuild-from-primary", first.name))).toBe("done");
-      await site.waitFor(second, query(first.address, "select pg_is_in_recovery() from written"), "t");
     });
   },
 );

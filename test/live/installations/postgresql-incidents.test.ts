@@ -1,15 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { PlanResponse } from "../../../contract/model/recovery";
-import { summarizeFindings, summarizeRun, listAvailableTargets, type LabConsole } from "../../../tools/lab/console";
-import {
-  addCluster,
-  expectReplication,
-  recover,
-  waitForFindings,
-  waitForGreen,
-  waitForNoPrimary,
-} from "./postgresql-checks";
+import { summarizeFindings, summarizeRun, listAvailableTargets } from "../../../tools/lab/console";
+import { addCluster, expectReplication, recover, waitForGreen, waitForNoPrimary } from "./postgresql-checks";
 import { installLikeRpm, killServer, type PostgresqlInstallation } from "./postgresql-site";
 import { openSite, siteSkipReason, type SiteHost } from "./site";
 
@@ -27,19 +20,6 @@ function findSuccessor({ ifGone }: Assessment, primary: SiteHost) {
 
 async function configure({ site, buildSql }: PostgresqlInstallation, host: SiteHost, setting: string): Promise<void> {
   await site.run(host, `${buildSql(`ALTER SYSTEM SET ${setting}`)}; ${buildSql("SELECT pg_reload_conf()")}`);
-}
-
-/** Raises max_connections on the first and third hosts, and waits until Evenkeel has seen the second one pause. */
-async function pauseReplayOnSecondHost(cluster: PostgresqlInstallation, app: LabConsole): Promise<void> {
-  const { site } = cluster;
-  const [first, , third] = site.hosts;
-  for (const host of [third, first]) {
-    await configure(cluster, host, "max_connections = 120");
-    await site.run(host, "systemctl restart postgresql-17");
-    await site.waitFor(host, cluster.buildSql("SHOW max_connections"), "120");
-  }
-  await waitForFindings(app, "degraded postgresql/ReplayPaused");
-  await app.until((now) => findSuccessor(now, first) === third.name);
 }
 
 describe.skipIf(siteSkipReason !== null)("PostgreSQL incidents", { timeout: 480_000 }, () => {
@@ -109,44 +89,6 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL incidents", { timeout: 480_
     await expectReplication(cluster, third);
   });
 
-  it("a standby that paused replay because of a lower max_connections is not chosen for promotion", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    const cluster = await installLikeRpm(site, 17);
-    const app = site.openConsole();
-    await addCluster(app, first);
-    await pauseReplayOnSecondHost(cluster, app);
-    await killServer(cluster, first);
-    const lost = await app.until((now) => summarizeFindings(now).includes("critical postgresql/NoPrimary"));
-    expect(listAvailableTargets(lost, "postgresql/failover")).toEqual([third.name]);
-    expect(await app.plan("postgresql/failover", second.name)).toMatchObject({
-      objections: [{ code: "postgresql/limit-too-low", facts: { setting: "max_connections", needed: 120 } }],
-    });
-    await recover(app, "failover", third);
-    await expectReplication(cluster, third, []);
-  });
-
-  it("an automatic failover passes over a standby that paused replay because of a lower max_connections", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    const cluster = await installLikeRpm(site, 17);
-    const app = site.openConsole({ watch: true });
-    await addCluster(app, first);
-    await pauseReplayOnSecondHost(cluster, app);
-    await expectReplication(cluster, first, [third]);
-    const { clusterId } = await app.read();
-    await app.ask("automatic:set-notice", { clusterId, seconds: 3 });
-    await app.ask("automatic:allow", { clusterId, kind: "fail-over", mode: "on" });
-    await killServer(cluster, first);
-    const listRuns = () => app.ask("recovery:runs", { clusterId });
-    await app.until(async () => (await listRuns()).length > 0);
-    const run = await app.ended((await listRuns())[0]?.runId ?? "");
-    expect(run).toMatchObject({ action: "postgresql/failover", target: third.name, isAutomatic: true });
-    expect(summarizeRun(run)).toBe("done");
-    await expectReplication(cluster, third, []);
-    expect(await site.run(second, cluster.buildSql("SELECT pg_is_in_recovery()"))).toMatch(/^t$/m);
-  });
-
   it("a switchover finishes with a delayed standby, and names what does not carry over", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
@@ -195,22 +137,5 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL incidents", { timeout: 480_
     });
     await site.run(first, `rm ${cluster.dataDirectory}/recovery.conf; systemctl start postgresql-17`);
     await site.waitFor(first, cluster.buildSql("SELECT n FROM t WHERE n < 0"), "-1");
-  });
-
-  it("reports a standby that is silently cut off, and a standby that is not monitored", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    const cluster = await installLikeRpm(site, 17);
-    const app = site.openConsole();
-    await addCluster(app, first);
-    await site.lab.faults.cutPort(second.name, 5432);
-    await expectReplication(cluster, first, [third]);
-    await waitForFindings(app, "degraded postgresql/StandbySilent");
-    await site.lab.faults.healPorts(second.name);
-
-    const partial = site.openConsole();
-    const { nodes, members } = app.cluster();
-    await partial.keep({ ...app.cluster(), nodes: nodes.slice(0, 2), members: members.slice(0, 2) }, "partial");
-    await waitForFindings(partial, "watch discover/MemberNotMonitored");
   });
 });

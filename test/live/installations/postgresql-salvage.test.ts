@@ -41,10 +41,10 @@ async function expectSalvage(cluster: PostgresqlInstallation, run: RunRecord): P
 }
 
 describe.skipIf(siteSkipReason !== null)("PostgreSQL WAL salvage", { timeout: 300_000 }, () => {
-  it("version 12: several segments reach both standbys, and the old primary rejoins without a rewind", async () => {
+  it("several segments reach both standbys, and the old primary rejoins without a rewind", async () => {
     const site = await openSite();
     const [first, second] = site.hosts;
-    const cluster = await installLikeRpm(site, 12);
+    const cluster = await installLikeRpm(site, 17);
     const app = site.openConsole();
     await addCluster(app, first);
     await commitUnsentRows(cluster, 11_000);

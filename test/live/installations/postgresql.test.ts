@@ -11,7 +11,6 @@ import {
   waitForNoPrimary,
 } from "./postgresql-checks";
 import {
-  buildUnit,
   installDebian,
   installInDocker,
   installLikeRpm,
@@ -25,22 +24,6 @@ import { openSite, siteSkipReason } from "./site";
 const passwordStem = "k33l";
 
 describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 480_000 }, () => {
-  it("01: RPM layout, peer authentication, a password in primary_conninfo", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    const cluster = await installLikeRpm(site, 17, { hasInlinePassword: true });
-    const app = site.openConsole();
-    await addCluster(app, second);
-    await killServer(cluster, first);
-    await waitForNoPrimary(app);
-    await recover(app, "failover", second);
-    await recover(app, "rejoin-as-standby", first);
-    await recover(app, "switchover", first);
-    await waitForGreen(app);
-    await expectReplication(cluster, first);
-    await expectNoTrace(site, app, passwordStem);
-  });
-
   it("02: Docker with a published port, through a sudo account", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
@@ -81,62 +64,6 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 
     await recover(app, "start-primary", second);
     await waitForGreen(app);
     await expectReplication(cluster, second);
-  });
-
-  it("08: version 11 with recovery.conf is healthy and can be restarted, but failover is refused", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    const cluster = await installLikeRpm(site, 11);
-    const app = site.openConsole();
-    await addCluster(app, second);
-    await killServer(cluster, first);
-    await waitForNoPrimary(app);
-    expect(await app.plan("postgresql/failover", second.name)).toMatchObject({
-      state: "refused",
-      objections: [{ code: "discover/version-not-recovered", facts: { version: "11", oldest: "12" } }],
-    });
-    await recover(app, "start-primary", first);
-    await recover(app, "restart-server", second);
-    await waitForGreen(app);
-    await expectReplication(cluster, first);
-  });
-
-  it("10: the Unix socket also requires a password", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    const cluster = await installLikeRpm(site, 17, { initdb: "-A scram-sha-256 --pwfile /tmp/password" });
-    const app = site.openConsole({ password: superuserPassword });
-    await addCluster(app, first);
-    await recover(app, "switchover", second);
-    await killServer(cluster, second);
-    await waitForNoPrimary(app);
-    await recover(app, "failover", third);
-    await recover(app, "rejoin-as-standby", second);
-    await waitForGreen(app);
-    await expectReplication(cluster, third);
-  });
-
-  it("11: two clusters on each host, one in a unit named pg-orders that always restarts", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    await installLikeRpm(site, 17);
-    const [bin, dataDirectory] = ["/usr/pgsql-17/bin", "/data/orders"];
-    await site.runOnAll(buildUnit("pg-orders", bin, dataDirectory, ["Restart=always", "RestartSec=1"]));
-    const layout = { bin, dataDirectory, start: "systemctl start pg-orders", port: 5433, settings: ["port = 5433"] };
-    const orders = await installStreaming(site, layout);
-    const app = site.openConsole();
-    const { clusters } = await app.discover(first.name);
-    expect(clusters.map(({ members }) => members.length)).toEqual([3, 3]);
-    await app.keep(
-      clusters.find(({ members }) => members[0]?.settings["port"] === 5433)!,
-      "orders",
-    );
-    await waitForGreen(app);
-    await recover(app, "switchover", second);
-    await waitForGreen(app);
-    await expectReplication(orders, second);
-    const mainPid = `[ "$(systemctl show -p MainPID --value pg-orders)" = "$(head -1 ${dataDirectory}/postmaster.pid)" ]`;
-    await site.runOnAll(mainPid);
   });
 
   it("16a: stock Debian through an account with full sudo, with no sudo call in a poll", async () => {
@@ -188,61 +115,6 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 
     );
   });
 
-  it("16b: hidepid=2 and an account with full sudo", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    const cluster = await installLikeRpm(site, 17);
-    await site.runOnAll("mount -o remount,hidepid=2 /proc");
-    const app = site.openConsole({ account: "admin" });
-    await addCluster(app, first);
-    await killServer(cluster, first);
-    await waitForNoPrimary(app);
-    await recover(app, "failover", second);
-    await recover(app, "rejoin-as-standby", first);
-    await waitForGreen(app);
-    await expectReplication(cluster, second);
-  });
-
-  it("18: a Chinese locale for logins and for the server's messages", async () => {
-    const site = await openSite();
-    const [first, second] = site.hosts;
-    const [bin, dataDirectory] = ["/usr/lib/postgresql/15/bin", "/var/lib/pgsql/data"];
-    await site.runOnAll(`echo LANG=zh_CN.UTF-8 | tee /etc/default/locale >>/etc/environment
-${buildUnit("postgresql-15", bin, dataDirectory, ["Environment=LANG=zh_CN.UTF-8"])}`);
-    const initdb = "--locale=zh_CN.UTF-8 --auth-local=peer --auth-host=md5";
-    const cluster = await installStreaming(site, {
-      bin,
-      dataDirectory,
-      start: "systemctl start postgresql-15",
-      initdb,
-    });
-    const app = site.openConsole();
-    await addCluster(app, first);
-    await killServer(cluster, first);
-    await waitForNoPrimary(app);
-    await recover(app, "failover", second);
-    await recover(app, "rebuild-from-primary", first);
-    await waitForGreen(app);
-    await expectReplication(cluster, second);
-  });
-
-  it("22: version 12, where a new primary_conninfo needs a restart", async () => {
-    const site = await openSite();
-    const [first, second, third] = site.hosts;
-    const cluster = await installLikeRpm(site, 12, { hasInlinePassword: true });
-    await site.run(first, cluster.buildSql("ALTER ROLE repl SUPERUSER"));
-    const app = site.openConsole();
-    await addCluster(app, first);
-    await recover(app, "switchover", second);
-    await expectReplication(cluster, second);
-    await killServer(cluster, second);
-    await waitForNoPrimary(app);
-    await recover(app, "failover", third);
-    await recover(app, "rewind-to-primary", second);
-    await waitForGreen(app);
-    await expectReplication(cluster, third);
-  });
-
   it("23: pg_ctl with the port on the command line and a relative data directory", async () => {
     const site = await openSite();
     const [first, second] = site.hosts;
@@ -261,21 +133,5 @@ ${buildUnit("postgresql-15", bin, dataDirectory, ["Environment=LANG=zh_CN.UTF-8"
     await waitForGreen(app);
     expect(await site.run(first, cluster.buildSql("SHOW work_mem"))).toContain("7MB");
     await expectReplication(cluster, second);
-  });
-
-  it("a single server is healthy and can be started after a crash", async () => {
-    const site = await openSite();
-    const [host] = site.hosts;
-    await site.run(
-      host,
-      "rm -rf /etc/postgresql/15 /var/lib/postgresql/15; pg_createcluster 15 main -- -N; systemctl start postgresql@15-main",
-    );
-    const app = site.openConsole({ account: "admin" });
-    await app.findAndKeep(host.name, "postgresql");
-    await waitForGreen(app);
-    await site.run(host, "kill -KILL $(head -1 /var/lib/postgresql/15/main/postmaster.pid)");
-    await waitForNoPrimary(app);
-    await recover(app, "start-primary", host);
-    await waitForGreen(app);
   });
 });

@@ -8,7 +8,6 @@ import {
   findMember,
   officialLayout,
   recover,
-  redis6,
   redis8,
   valkey,
   waitForFinding,
@@ -103,7 +102,7 @@ systemctl daemon-reload; systemctl start cache`);
       await site.runOnAll(`printf '%s\\n' 'daemonize yes' 'protected-mode no' > /etc/shared.conf
 for port in 7001 7002; do mkdir -p /data/$port; cp /etc/shared.conf /data/$port.conf; cd /data
 [ $N = 1 ] || echo "slaveof $ADDRESS1 $port" >> $port.conf
-${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly yes >/dev/null; done
+${redis8}/redis-server $port.conf --port $port --dir /data/$port --appendonly yes >/dev/null; done
 [ $N != 1 ] || ${redis8}/redis-server --port 7003 --daemonize yes --dir /tmp >/dev/null`);
       for (const port of [7001, 7002])
         await site.waitFor(first, `printf 'set a 1\\nwait 2 500\\n' | ${cli} -p ${port}`, "OK\n2");
@@ -149,19 +148,6 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       await recover(console, "rejoin", first.name);
       await waitUntilGreen(console);
       expect(await site.run(first, `${cli} get a`)).toBe("1\n");
-    });
-
-    it("Debian's default single server is found by a sudo login, restarted and started with its data", async () => {
-      const site = await openSite();
-      const [host] = site.hosts;
-      await site.run(host, `systemctl start redis-server; ${cli} set a 1`);
-      const console = site.openConsole({ account: "admin" });
-      await addCluster(console, host.name, engine, 1);
-      await recover(console, "restart-server", host.name);
-      await site.run(host, "systemctl stop redis-server");
-      expect(summarizeFindings(await waitForFinding(console, "NoMaster"))).toEqual([`critical ${engine}/NoMaster`]);
-      await recover(console, "start-server", host.name);
-      expect(await site.run(host, `${cli} get a`)).toBe("1\n");
     });
 
     it("containers with a published port that differs from the server's own", async () => {

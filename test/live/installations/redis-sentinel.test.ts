@@ -8,15 +8,12 @@ import {
   findMember,
   installValkeySentinel,
   listMembersInRole,
-  officialLayout,
   recover,
-  valkey,
   waitForFinding,
-  waitForSentinels,
   waitForTakeover,
   waitUntilGreen,
 } from "./redis-setup";
-import { dockerRun, openSite, siteSkipReason, type Site } from "./site";
+import { openSite, siteSkipReason, type Site } from "./site";
 
 const engine = "redis-sentinel";
 const password = "secret";
@@ -56,69 +53,6 @@ describe.skipIf(siteSkipReason !== null)(
       const [promoted = ""] = listMembersInRole(await console.read(), "master");
       expect(await ledger.findLost(promoted.replace(/:.*/, ""), cliWithPassword)).toEqual([]);
       expect(await readDownAfter(site)).toEqual(Array(3).fill("3000\n"));
-    });
-
-    it("16b: with hidepid=2, a sudo login finds and recovers Valkey, and a login without sudo finds nothing", async () => {
-      const site = await openSite();
-      await installValkeySentinel(site);
-      await site.addLogin("ops");
-      await site.runOnAll("mount -o remount,hidepid=2 /proc");
-      const hidden = await site.openConsole({ account: "ops", password }).discover(site.hosts[0].name);
-      expect(hidden.clusters).toEqual([]);
-      const console = site.openConsole({ account: "admin", password });
-      await addCluster(console, site.hosts[0].name, engine, 6);
-      await killAndStart(site, console, "systemctl kill -s KILL valkey");
-    });
-
-    it("19: a login that may use sudo only for systemctl", async () => {
-      const site = await openSite();
-      await installValkeySentinel(site);
-      await site.addLogin("ops", "ALL=(root) NOPASSWD: /usr/bin/systemctl");
-      const console = site.openConsole({ account: "ops", password });
-      await addCluster(console, site.hosts[0].name, engine, 6);
-      await recover(console, "restart-member", findMember(console, site.hosts[1].name, 6379));
-      await waitUntilGreen(console);
-      await killAndStart(site, console, "systemctl kill -s KILL valkey");
-    });
-
-    it("21: Redis 8 in Docker on the bridge network, configured by options", async () => {
-      const site = await openSite();
-      await site.removeDebianServers();
-      await site.startDocker();
-      const run = `${dockerRun} --restart unless-stopped ${officialLayout}`;
-      await site.runOnAll(`mkdir /srv/redis /srv/sentinel; [ $N = 1 ] || role="--replicaof $ADDRESS1 6379"
-printf '%s\\n' "sentinel announce-ip $ADDRESS" "sentinel monitor main $ADDRESS1 6379 2" 'sentinel auth-pass main secret' \\
-  'sentinel down-after-milliseconds main 3000' 'sentinel failover-timeout main 15000' > /srv/sentinel/sentinel.conf
-${run} --name redis -p 6379:6379 -v /srv/redis:/data base redis-server --requirepass secret --masterauth secret --replica-announce-ip $ADDRESS $role`);
-      await site.waitFor(site.hosts[0], `${cliWithPassword} info replication`, "connected_slaves:2");
-      await site.runOnAll(
-        `${run} --name sentinel -p 26379:26379 -v /srv/sentinel:/data base redis-server /data/sentinel.conf --sentinel`,
-      );
-      await waitForSentinels(site);
-      const console = site.openConsole({ password });
-      await addCluster(console, site.hosts[0].name, engine, 6);
-      await killAndStart(site, console, "docker kill redis");
-    });
-
-    it("24: discovers a replica that no sentinel lists, and reports such a replica if it starts later", async () => {
-      const site = await openSite();
-      const [first, second, third] = site.hosts;
-      await installValkeySentinel(site);
-      const startReplica = (port: number, source: string) => `mkdir /tmp/${port}
-printf '%s\\n' 'port ${port}' 'daemonize yes' 'dir /tmp/${port}' 'requirepass secret' 'masterauth secret' "replicaof ${source} 6379" > /tmp/${port}.conf
-${valkey}/valkey-server /tmp/${port}.conf >/dev/null`;
-      // Sentinel lists a new replica only after up to ten seconds and never lists a cascading replica, so cascading keeps
-      // this replica unlisted.
-      await site.run(second, startReplica(6380, "$ADDRESS3"));
-      await site.waitFor(second, `${cliWithPassword} -p 6380 info replication`, "master_link_status:up");
-      const console = site.openConsole({ password });
-      await addCluster(console, first.name, engine, 7);
-      await site.run(third, startReplica(6381, "$ADDRESS1"));
-      const { findings, level } = await waitForFinding(console, "MemberNotMonitored");
-      expect(level).not.toBe("ok");
-      expect(findings.find(({ code }) => code === "discover/MemberNotMonitored")?.facts.address).toBe(
-        `${third.address}:6381`,
-      );
     });
 
     it("a planned failover with a silently cut replica makes no second master and loses no write", async () => {

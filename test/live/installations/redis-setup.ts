@@ -87,3 +87,17 @@ export function waitForTakeover(console: LabConsole, member: string, masterCount
       listMembersInRole(now, "stopped").includes(member) && listMembersInRole(now, "master").length === masterCount,
   );
 }
+
+/** Kills the cluster's master on the first host's port 7001, starts it again, and expects the same node ID. */
+export async function killAndStartNode(site: Site, console: LabConsole, kill: string, client = cli): Promise<void> {
+  const [first] = site.hosts;
+  const member = findMember(console, first.name, 7001);
+  const readId = () => site.run(first, `${client} -p 7001 cluster myid`);
+  const id = await readId();
+  await site.run(first, kill);
+  const { findings } = await waitForTakeover(console, member, 3);
+  expect(findings).toContainEqual(expect.objectContaining({ code: "redis-cluster/NodeStopped", facts: { member } }));
+  await recover(console, "start-node", member);
+  expect(await readId()).toBe(id);
+  await console.until((now) => listMembersInRole(now, "replica").length === 3);
+}

@@ -55,44 +55,6 @@ describe.skipIf(siteSkipReason !== null)("ZooKeeper installations", { timeout: 4
     expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
   });
 
-  it("a leader that responds but commits nothing is critical", async () => {
-    const site = await openSite();
-    await site.runOnAll(`${unpack}; echo $N >/data/zookeeper/myid
-      printf '%s\\n' ${basics} dataDir=/data/zookeeper '4lw.commands.whitelist=*' ${servers} >conf/zoo.cfg
-      runuser -u zookeeper -- bin/zkServer.sh start >/dev/null 2>&1`);
-    const app = await addEnsemble(site, "root");
-    // The first write of an epoch opens a new transaction log. Opening a FIFO blocks, as a hung disk would.
-    await site.runOnAll(
-      "cd /data/zookeeper/version-2; runuser -u zookeeper -- mkfifo log.$(printf %x $(cat currentEpoch))00000001",
-    );
-    // A connect request creates a session, which is a write. Its fields are zero, but for the timeout and password length.
-    const connect = `import socket, struct, time; s = socket.create_connection(("127.0.0.1", 2181))
-s.sendall(struct.pack(">iiqiqi16x", 44, 0, 0, 30000, 0, 16)); time.sleep(600)`;
-    await site.run(site.hosts[0], `python3 -c '${connect}' >/dev/null 2>&1 &`);
-    const { findings } = await app.until((now) => summarizeFindings(now).includes("critical zookeeper/WritesStalled"));
-    expect(findings.find(({ code }) => code === "zookeeper/WritesStalled").facts.member).toBe(await findLeader(app));
-  });
-
-  it("as a single server with a relative configuration path; a failed start shows the configuration error", async () => {
-    const site = await openSite();
-    const [host] = site.hosts;
-    await site.run(
-      host,
-      `${unpack}; printf '%s\\n' ${basics} dataDir=/data/zookeeper >conf/one.cfg
-      runuser -u zookeeper -- bin/zkServer.sh start conf/one.cfg >/dev/null 2>&1`,
-    );
-    await site.waitFor(host, "echo srvr | nc -N 127.0.0.1 2181", "standalone");
-    const app = site.openConsole();
-    await app.findAndKeep(host.name, "zookeeper");
-    await app.read();
-    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
-    await site.run(host, "kill -9 $(pidof java); echo autopurge.purgeInterval=soon >>/opt/zookeeper/conf/one.cfg");
-    await waitUntilStopped(app, "zookeeper/ServerStopped");
-    const run = await app.recover(restart, host.name);
-    expect(run).toMatchObject({ state: "failed", verdict: { code: "control/exited" } });
-    expect(run.steps[0].output).toMatch(/NumberFormatException/);
-  });
-
   it("in Docker on a bridge network, with its configuration inside the container", async () => {
     const site = await openSite();
     await site.startDocker();

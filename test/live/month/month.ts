@@ -2,7 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { readUntil, startClient } from "../../../tools/drill/referee/client";
+import { readUntil } from "../../../tools/drill/reader";
+import { startClient } from "../../../tools/drill/referee/client";
 import { getRefereeTarget } from "../../../tools/drill/referee/targets";
 import { createInstallation } from "../../../tools/lab/installation";
 import { startLab } from "../../../tools/lab/start-lab";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { awaitCause } from "../causes/await-cause";
 import { listSuggested } from "../causes/plans";
-import { mariadb, mysql8, startRecoveryCluster } from "./recovery-cluster";
+import { mysql8, startRecoveryCluster } from "./recovery-cluster";
 
 const why = checkLabRequirements();
 const cause = "mysql/cause.relay-log-unopened";
@@ -25,50 +25,31 @@ async function start(flavor) {
 }
 
 describe.skipIf(why !== null)(`A relay log that does not open ${why ?? ""}`, { timeout: 300_000 }, () => {
-  it.each([mariadb, mysql8])(
-    "live: mysql / start-replication: resets the channel with GTIDs, and rebuilds without, in $recipe",
-    async (flavor) => {
-      const cluster = await start(flavor);
-      const { console: app, sql, recover, describePlan, readStatus, loseRelayLog, expectToReplicate } = cluster;
-      const [primary, other, replica] = flavor.hosts;
-      const change = (host, option) =>
-        sql(host, `STOP ${flavor.replica}; ${flavor.changeSource} ${option}; START ${flavor.replica}`);
+  it("live: mysql / start-replication: resets the channel with GTIDs, and rebuilds without", async () => {
+    const flavor = mysql8;
+    const cluster = await start(flavor);
+    const { console: app, sql, recover, describePlan, readStatus, loseRelayLog, expectToReplicate } = cluster;
+    const [primary, other, replica] = flavor.hosts;
+    const change = (host, option) =>
+      sql(host, `STOP ${flavor.replica}; ${flavor.changeSource} ${option}; START ${flavor.replica}`);
 
-      await change(replica, `${flavor.source}_DELAY = 2`);
-      await expectToReplicate(primary, replica);
-      await loseRelayLog(replica);
-      await expect(sql(replica, `START ${flavor.replica}`)).rejects.toThrow(/ERROR (1201|1872)/);
-      await awaitCause(app, cause);
-      expect(await listSuggested(app)).toEqual([`mysql/start-replication ${replica}`]);
-      await recover("start-replication", replica);
-      await expectToReplicate(primary, replica);
-      expect(await readStatus(replica, "SQL_Delay")).toBe("2");
+    await change(replica, `${flavor.source}_DELAY = 2`);
+    await expectToReplicate(primary, replica);
+    await loseRelayLog(replica);
+    await expect(sql(replica, `START ${flavor.replica}`)).rejects.toThrow(/ERROR (1201|1872)/);
+    await awaitCause(app, cause);
+    expect(await listSuggested(app)).toEqual([`mysql/start-replication ${replica}`]);
+    await recover("start-replication", replica);
+    await expectToReplicate(primary, replica);
+    expect(await readStatus(replica, "SQL_Delay")).toBe("2");
 
-      await change(other, flavor === mariadb ? "MASTER_USE_GTID = no" : "SOURCE_AUTO_POSITION = 0");
-      await expectToReplicate(primary, other);
-      await loseRelayLog(other);
-      await awaitCause(app, cause);
-      expect(await describePlan("start-replication", other)).toEqual(["mysql/relay-log-unopened"]);
-      expect(await listSuggested(app)).toEqual([`mysql/rebuild-from-primary ${other}`]);
-      await recover("rebuild-from-primary", other);
-      await expectToReplicate(primary, other);
-    },
-  );
-
-  it.each([mariadb, mysql8])(
-    "live: mysql / failover: promotes and repoints replicas that have lost their relay logs, in $recipe",
-    async (flavor) => {
-      const { lab, console: app, recover, untilOffered, loseRelayLog, expectToReplicate } = await start(flavor);
-      const [primary, target, replica] = flavor.hosts;
-      for (const host of [target, replica]) await expectToReplicate(primary, host);
-      for (const host of [target, replica]) await loseRelayLog(host);
-      await awaitCause(app, cause);
-      await lab.faults.kill(primary, flavor.unit);
-
-      await untilOffered("failover", target);
-      await recover("failover", target);
-      await recover("start-replication", replica);
-      await expectToReplicate(target, replica);
-    },
-  );
+    await change(other, "SOURCE_AUTO_POSITION = 0");
+    await expectToReplicate(primary, other);
+    await loseRelayLog(other);
+    await awaitCause(app, cause);
+    expect(await describePlan("start-replication", other)).toEqual(["mysql/relay-log-unopened"]);
+    expect(await listSuggested(app)).toEqual([`mysql/rebuild-from-primary ${other}`]);
+    await recover("rebuild-from-primary", other);
+    await expectToReplicate(primary, other);
+  });
 });

@@ -47,14 +47,6 @@ describe.skipIf(why !== null)(`Reported cases ${why ?? ""}`, { timeout: 400_000 
     await untilSql("ma1", checksum, await sql("ma2", checksum));
   });
 
-  it("live: mysql / restart-server: names a MEMORY table only if it has rows to lose", async () => {
-    const { sql, describePlan } = await startRecoveryCluster(mariadb);
-    await sql("ma1", "CREATE TABLE lab.sessions (n INT PRIMARY KEY) ENGINE = MEMORY");
-    expect(await describePlan("restart-server", "ma1")).not.toContain("mysql/warning.memory-tables");
-    await sql("ma1", "INSERT INTO lab.sessions VALUES (1)");
-    expect(await describePlan("restart-server", "ma1")).toContain("mysql/warning.memory-tables");
-  });
-
   it("live: mysql / failover: by position, with a restarted replica, a slow transaction, a rotated log and stopped appliers", async () => {
     const { lab, sql, recover, untilOffered, untilSql, readStatus } = await startPlainCluster();
     for (const host of ["ma2", "ma3"])

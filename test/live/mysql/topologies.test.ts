@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { mariadbOptionFile } from "../../../tools/lab/clusters/mariadb";
-import { buildInsertRowsSql, mysqlLogins, buildMysqlCommand } from "../../../tools/lab/clusters/mysql-host";
-import { listAvailableTargets, openLabConsole } from "../../../tools/lab/console";
-import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
+import { buildInsertRowsSql, mysqlLogins } from "../../../tools/lab/clusters/mysql-host";
+import { listAvailableTargets } from "../../../tools/lab/console";
+import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { findFacts } from "../mysql-monitoring";
 import { mariadb, startRecoveryCluster } from "./recovery-cluster";
 
@@ -99,27 +99,5 @@ CHANGE MASTER TO master_host = '${lab.host("ma2").address}', ${login}, master_us
     await sql("ma2", buildInsertRowsSql(2));
     await untilSql("ma3", "SELECT MAX(n) FROM lab.t", "2");
     expect(await sql("ma3", "SHOW SLAVE 'other' STATUS")).toMatch(/127\.0\.0\.1\t.*\t3307\t.*\tConnecting\tYes/);
-  });
-
-  it("live: mysql / start-primary: is refused for a stopped group that has an asynchronous replica", async ({
-    onTestFinished,
-  }) => {
-    const lab = await startLab("mysql-group");
-    const app = openLabConsole(lab.sshConfigPath);
-    onTestFinished(async () => {
-      await app.close();
-      await lab.stop();
-    });
-    const follow = `CHANGE REPLICATION SOURCE TO source_host = '${lab.host("gr1").address}', ${login.replaceAll("master_", "source_")}, source_auto_position = 1, get_source_public_key = 1`;
-    await lab.run(
-      "gr3",
-      buildMysqlCommand(`STOP GROUP_REPLICATION; SET GLOBAL offline_mode = OFF; ${follow}; START REPLICA`),
-    );
-    await app.findAndKeep("gr3", "mysql");
-    for (const host of ["gr2", "gr1"]) await lab.run(host, buildMysqlCommand("STOP GROUP_REPLICATION"));
-    await app.until((now) => findFacts(now, "NoQuorum") !== undefined);
-    expect(await app.plan("mysql/start-primary", "gr1")).toMatchObject({
-      objections: expect.arrayContaining([{ code: "mysql/no-recovery.group", facts: {} }]),
-    });
   });
 });

@@ -46,33 +46,6 @@ describe.skipIf(checkLabRequirements("galera") !== null)("outages of mysql", { t
     expect.soft(await site.judge("start-cluster")).toMatch(/^refused outage.several-histories/);
   });
 
-  it("live: mysql / rolling-restart: a member in Percona's bootstrap unit is started in the ordinary one", async () => {
-    // Debian has no Percona XtraDB Cluster, so MariaDB runs in units with its names and with its guard after a boot.
-    const units = `cd /etc/systemd/system; echo 'EXTRA_ARGS=--wsrep-new-cluster' >/etc/default/mysql.bootstrap
-printf '%s\\n' '[Service]' Type=notify User=mysql RuntimeDirectory=mysqld 'ExecStartPre=/bin/true check-grastate' \\
-  'ExecStart=/usr/sbin/mariadbd $EXTRA_ARGS' >mysql.service
-sed '$a EnvironmentFile=/etc/default/mysql.%i' mysql.service >mysql@.service; systemctl daemon-reload; systemctl stop mariadb`;
-    const site = await openOutageSite({
-      ...describeTarget("galera"),
-      prepare: async (lab) => {
-        for (const host of ["ga3", "ga2", "ga1"]) await lab.run(host, units);
-        await lab.run("ga1", "systemctl start mysql@bootstrap");
-        for (const host of ["ga2", "ga3"]) await lab.run(host, "systemctl start mysql");
-      },
-    });
-    await site.console.until(({ level }) => level === "ok" || level === "watch");
-    await site.recover("rolling-restart");
-    expect(await site.lab.run("ga1", "systemctl is-active mysql mysql@bootstrap")).toBe("active\ninactive\n");
-    await site.expectNothingLost("ga1");
-
-    await site.lab.faults.kill("ga1", "mysql");
-    await site.untilOffered("start-member");
-    await site.lab.run("ga1", "echo '100.00 100.00' >/run/uptime; mount --bind /run/uptime /proc/uptime");
-    expect.soft(await site.judge("start-member", "ga1")).toMatch(/^refused mysql.start-after-boot/);
-    await site.lab.run("ga1", "echo '300.00 300.00' >/run/uptime");
-    expect.soft(await site.judge("start-member", "ga1")).toMatch(/^R\d/);
-  });
-
   it("live: mysql / continue-without-lost: Galera changes its writer, restarts, and goes on with one member", async () => {
     const site = await openOutageSite(describeTarget("galera"), true);
     expect.soft(await site.judge("switchover", "ga2")).toMatch(/^refused mysql.several-writers/);

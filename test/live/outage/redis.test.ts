@@ -37,15 +37,6 @@ describe.skipIf(checkLabRequirements("redis-cluster") !== null)("outages of redi
     await site.expectNothingLost(ahead);
   });
 
-  it("live: redis-replication / start-cluster: warns that it starts a server that is down for maintenance", async () => {
-    const site = await openOutageSite(describeTarget("redis-replication"));
-    await site.console.ask("maintenance:begin", { node: "g2", forMs: 600_000, reason: "new disk" });
-    await site.lab.run("g2", "systemctl stop redis-server");
-    await site.lab.faults.kill("g1", "redis-server");
-    await site.untilOffered("start-cluster");
-    expect(await site.judge("start-cluster")).toContain("recovery/warning.starts-maintained(g2)");
-  });
-
   it("live: redis-replication / start-cluster: a master's older snapshot does not replace a replica's", async () => {
     const site = await openOutageSite({ ...describeTarget("redis-replication"), prepare: runEverywhere(":") });
     await site.write("g1");

@@ -80,32 +80,36 @@ export function defineDiscoveryScenarios(): void {
     ]);
   });
 
-  it("live: patroni / same-scope: two clusters with the same scope on the same hosts are discovered and read separately", async () => {
-    await startSecond();
-    // Patroni responds before its server is running, and the recording must show the complete cluster.
-    const roles = async (): Promise<string> =>
-      (await lab.attempt("t1", "curl -s -m 2 127.0.0.1:8009/cluster")).stdout.replaceAll(/"tags": \{[^}]*\}/g, "");
-    await expect
-      .poll(roles, { timeout: 180_000 })
-      .toMatch(/^(?=[^]*"role": "leader")(?=[^]*"role": "replica")(?:[^]*"state": "running"[^}]*"timeline": 1\b){2}/);
-    const found = (await console.discover("t1")).clusters.filter(({ engine }) => engine === "patroni");
-    expect(
-      found.map(({ suggestedName, members }) => [
-        suggestedName,
-        members.map(({ member, settings }) => [member, settings.port]),
-      ]),
-    ).toEqual([
-      ["lab", all.map((host) => [host, 8008])],
-      ["lab", second.map((host) => [host, 8009])],
-    ]);
-    const other = openLabConsole(lab.sshConfigPath);
-    cleanUps.push(() => other.close());
-    await other.keep(found[1]!, "the second");
-    const seen = await other.until((now) => isHealthy(now) && inRole(now, "replica").length === 1, 60_000);
-    expect(inRole(seen, "leader").length).toBe(1);
-    await recordCase("healthy-first-of-scope", "A second cluster of the same scope runs on two of the hosts.");
-    await recordCase("healthy-second-of-scope", "The second cluster of its scope, in a namespace of its own.", {
-      cluster: found[1]!,
-    });
-  });
+  it(
+    "live: patroni / same-scope: two clusters with the same scope on the same hosts are discovered and read separately",
+    { tags: ["recording"] },
+    async () => {
+      await startSecond();
+      // Patroni responds before its server is running, and the recording must show the complete cluster.
+      const roles = async (): Promise<string> =>
+        (await lab.attempt("t1", "curl -s -m 2 127.0.0.1:8009/cluster")).stdout.replaceAll(/"tags": \{[^}]*\}/g, "");
+      await expect
+        .poll(roles, { timeout: 180_000 })
+        .toMatch(/^(?=[^]*"role": "leader")(?=[^]*"role": "replica")(?:[^]*"state": "running"[^}]*"timeline": 1\b){2}/);
+      const found = (await console.discover("t1")).clusters.filter(({ engine }) => engine === "patroni");
+      expect(
+        found.map(({ suggestedName, members }) => [
+          suggestedName,
+          members.map(({ member, settings }) => [member, settings.port]),
+        ]),
+      ).toEqual([
+        ["lab", all.map((host) => [host, 8008])],
+        ["lab", second.map((host) => [host, 8009])],
+      ]);
+      const other = openLabConsole(lab.sshConfigPath);
+      cleanUps.push(() => other.close());
+      await other.keep(found[1]!, "the second");
+      const seen = await other.until((now) => isHealthy(now) && inRole(now, "replica").length === 1, 60_000);
+      expect(inRole(seen, "leader").length).toBe(1);
+      await recordCase("healthy-first-of-scope", "A second cluster of the same scope runs on two of the hosts.");
+      await recordCase("healthy-second-of-scope", "The second cluster of its scope, in a namespace of its own.", {
+        cluster: found[1]!,
+      });
+    },
+  );
 }

@@ -45,7 +45,7 @@ const killHungPatroni = (host: string): Promise<unknown> =>
  * replace the leader.
  */
 async function expectNoFailoverOffered(first: string, forMs: number): Promise<void> {
-  for (const end = Date.now() + forMs; Date.now() < end;) {
+  for (const end = Date.now() + forMs; Date.now() < end; await pause(3_000)) {
     const seen = await console.read();
     expect(listEngineFindings(seen).filter((one) => /^critical|Stopped|Hung/.test(one))).toEqual([]);
     expect(await console.plan("patroni/failover", others(first)[0] ?? "")).toMatchObject({ state: "refused" });
@@ -102,7 +102,7 @@ export function defineLeaderFaultsScenarios(): void {
       // The PostgreSQL server is killed too, as when the host runs out of memory.
       const restartsAt = await lab.faults.crash(old, "patroni", delaySeconds, { onlyMain: false });
       cleanUps.push(() => lab.faults.revive(old, "patroni"));
-      while (Date.now() < restartsAt + 3_000) expect((await primariesNow()).length).toBeLessThan(2);
+      for (; Date.now() < restartsAt + 3_000; await pause(500)) expect((await primariesNow()).length).toBeLessThan(2);
       await repairOldLeader(old);
       const first = await waitForHealthyLeader();
       expect(await primariesNow()).toEqual([first]);
@@ -139,19 +139,10 @@ export function defineLeaderFaultsScenarios(): void {
     await repairOldLeader(old);
   });
 
-  it("live: patroni / split-view: reports two primaries while both accept writes", async () => {
-    const old = await causeSplitBrain();
-    const seen = await console.until(has("TwoPrimaries"), 30_000);
-    expect(seen.level).toBe("critical");
-    expect(listEngineFindings(seen)).toContain("critical patroni/TwoPrimaries");
-    expect(String(getFindingParams(seen, "TwoPrimaries")?.members)).toContain(old);
-    await killHungPatroni(old);
-    await repairOldLeader(old);
-  });
-
   it("live: patroni / end-second-primary: kills a second primary whose Patroni hangs, and offers no other recovery until then", async () => {
     const old = await causeSplitBrain();
     const now = await console.until((one) => leader(one) !== "" && has("TwoPrimaries")(one));
+    expect(listEngineFindings(now)).toContain("critical patroni/TwoPrimaries");
     expect(getFindingParams(now, "TwoPrimaries")).toMatchObject({ named: leader(now), others: old });
     await sql(old, "create table lost as select 'only-there' as note");
     await recordCase(

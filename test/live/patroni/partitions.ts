@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { summarizeRun } from "../../../tools/lab/console";
@@ -29,17 +30,24 @@ const offered = (seen: Assessment): readonly string[] =>
     .map(({ action }) => action);
 
 export function definePartitionsScenarios(): void {
-  it("live: patroni / store-lost: without an etcd majority, reports no leader despite the stale member list, and offers no recovery", async () => {
-    const first = await waitForHealthyLeader();
-    for (const one of others(first)) {
-      await lab.faults.kill(one, "etcd");
-      cleanUps.push(() => lab.faults.revive(one, "etcd"));
-    }
-    const seen = await console.until((now) => hasOnly("critical patroni/StoreLost")(now) && leader(now) === "", 90_000);
-    expect(getFindingParams(seen, "StoreLost")).toMatchObject({ kind: "etcd3", named: first, writing: "" });
-    await recordCase("store-lost", "Two of three etcd members were killed: the leader has demoted itself.");
-    expect(offered(seen)).toEqual([]);
-  });
+  it(
+    "live: patroni / store-lost: without an etcd majority, reports no leader despite the stale member list, and offers no recovery",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyLeader();
+      for (const one of others(first)) {
+        await lab.faults.kill(one, "etcd");
+        cleanUps.push(() => lab.faults.revive(one, "etcd"));
+      }
+      const seen = await console.until(
+        (now) => hasOnly("critical patroni/StoreLost")(now) && leader(now) === "",
+        90_000,
+      );
+      expect(getFindingParams(seen, "StoreLost")).toMatchObject({ kind: "etcd3", named: first, writing: "" });
+      await recordCase("store-lost", "Two of three etcd members were killed: the leader has demoted itself.");
+      expect(offered(seen)).toEqual([]);
+    },
+  );
 
   it("live: patroni / store-lost-midway: if the store fails during a switchover, the run's outcome matches the cluster's state after the store returns", async () => {
     const old = await waitForHealthyLeader();
@@ -64,36 +72,44 @@ export function definePartitionsScenarios(): void {
     expect([summarizeRun(ended), leader(seen)]).toEqual(["done", next]);
   });
 
-  it("live: patroni / failsafe: without an etcd majority, the leader stays while all members respond, and no recovery that stops a member is offered", async () => {
-    const first = await waitForHealthyLeader();
-    await patch(first, { failsafe_mode: true });
-    cleanUps.push(() => patch(first, { failsafe_mode: null }));
-    // The leader saves the failsafe member list in the store in advance.
-    const summarize = (): Promise<string> => lab.run(first, "ETCDCTL_API=3 etcdctl get /service/lab/failsafe");
-    await expect.poll(summarize, { timeout: 60_000 }).toContain(first);
-    for (const one of others(first)) {
-      await lab.faults.kill(one, "etcd");
-      cleanUps.push(() => lab.faults.revive(one, "etcd"));
-    }
-    const seen = await console.until(
-      (now) => hasOnly("degraded patroni/StoreLost")(now) && getFindingParams(now, "FailsafeActive") !== undefined,
-      90_000,
-    );
-    expect([leader(seen), offered(seen), seen.tolerances[0]?.tolerates]).toEqual([first, [], 0]);
-    await recordCase("failsafe", "Failsafe mode; two of three etcd members were killed and the leader goes on.");
-  });
+  it(
+    "live: patroni / failsafe: without an etcd majority, the leader stays while all members respond, and no recovery that stops a member is offered",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyLeader();
+      await patch(first, { failsafe_mode: true });
+      cleanUps.push(() => patch(first, { failsafe_mode: null }));
+      // The leader saves the failsafe member list in the store in advance.
+      const summarize = (): Promise<string> => lab.run(first, "ETCDCTL_API=3 etcdctl get /service/lab/failsafe");
+      await expect.poll(summarize, { timeout: 60_000 }).toContain(first);
+      for (const one of others(first)) {
+        await lab.faults.kill(one, "etcd");
+        cleanUps.push(() => lab.faults.revive(one, "etcd"));
+      }
+      const seen = await console.until(
+        (now) => hasOnly("degraded patroni/StoreLost")(now) && getFindingParams(now, "FailsafeActive") !== undefined,
+        90_000,
+      );
+      expect([leader(seen), offered(seen), seen.tolerances[0]?.tolerates]).toEqual([first, [], 0]);
+      await recordCase("failsafe", "Failsafe mode; two of three etcd members were killed and the leader goes on.");
+    },
+  );
 
-  it("live: patroni / minority-partition: reports an isolated replica, and the cluster keeps its leader", async () => {
-    const first = await waitForHealthyLeader();
-    const [cut = ""] = others(first);
-    await lab.faults.partition([cut], others(cut));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => has("NotListed")(now) && has("StoreUnwell")(now), 90_000);
-    expect(leader(seen)).toBe(first);
-    expect(seen.level).toBe("degraded");
-    expect(listEngineFindings(seen)).toContain("watch patroni/StoreUnwell");
-    await recordCase("minority-partition", "One replica was cut off from the two others.");
-  });
+  it(
+    "live: patroni / minority-partition: reports an isolated replica, and the cluster keeps its leader",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyLeader();
+      const [cut = ""] = others(first);
+      await lab.faults.partition([cut], others(cut));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const seen = await console.until((now) => has("NotListed")(now) && has("StoreUnwell")(now), 90_000);
+      expect(leader(seen)).toBe(first);
+      expect(seen.level).toBe("degraded");
+      expect(listEngineFindings(seen)).toContain("watch patroni/StoreUnwell");
+      await recordCase("minority-partition", "One replica was cut off from the two others.");
+    },
+  );
 
   it("live: patroni / leader-alone: an isolated leader steps down, and only the new leader accepts writes", async () => {
     const old = await waitForHealthyLeader();
@@ -109,7 +125,7 @@ export function definePartitionsScenarios(): void {
     const first = await waitForHealthyLeader();
     // Locks pg_database as VACUUM FULL would, so every new connection waits.
     const held = sql(first, "begin; lock table pg_database in access exclusive mode; select pg_sleep(8); commit");
-    for (const until = Date.now() + 6_000; Date.now() < until;) {
+    for (const until = Date.now() + 6_000; Date.now() < until; await pause(1_000)) {
       const seen = await console.read();
       expect(listEngineFindings(seen).filter((one) => /Stopped|Hung|NoLeader/.test(one))).toEqual([]);
       expect(await console.plan("patroni/failover", others(first)[0] ?? "")).toMatchObject({ state: "refused" });
@@ -118,18 +134,22 @@ export function definePartitionsScenarios(): void {
     expect(leader(await console.until(isHealthy, 90_000))).toBe(first);
   });
 
-  it("live: patroni / majority-partition: members that Evenkeel cannot reach are not reported as down", async () => {
-    await waitForHealthyLeader();
-    const [near = ""] = all;
-    await lab.faults.partition(["desktop"], others(near));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const unread = (now: Assessment): number =>
-      listEngineFindings(now).filter((one) => one === "unknown patroni/MemberNotRead").length;
-    const seen = await console.until((now) => unread(now) === 2, 90_000);
-    expect(listEngineFindings(seen).filter((one) => /Stopped|Hung|critical/.test(one))).toEqual([]);
-    expect(seen.unknowns).toBeGreaterThanOrEqual(2);
-    await recordCase("majority-partition", "The desktop cannot reach two of three hosts.");
-  });
+  it(
+    "live: patroni / majority-partition: members that Evenkeel cannot reach are not reported as down",
+    { tags: ["recording"] },
+    async () => {
+      await waitForHealthyLeader();
+      const [near = ""] = all;
+      await lab.faults.partition(["desktop"], others(near));
+      cleanUps.push(() => lab.faults.healPartitions());
+      const unread = (now: Assessment): number =>
+        listEngineFindings(now).filter((one) => one === "unknown patroni/MemberNotRead").length;
+      const seen = await console.until((now) => unread(now) === 2, 90_000);
+      expect(listEngineFindings(seen).filter((one) => /Stopped|Hung|critical/.test(one))).toEqual([]);
+      expect(seen.unknowns).toBeGreaterThanOrEqual(2);
+      await recordCase("majority-partition", "The desktop cannot reach two of three hosts.");
+    },
+  );
 
   it("live: patroni / restart-patroni: a replica's Patroni is restarted and follows again", async () => {
     const [replica = ""] = others(await waitForHealthyLeader());

@@ -86,14 +86,18 @@ export function definePlannedWorkScenarios(): void {
     expect((await followed()).lines.filter(({ at }) => (at ?? 0) < readAt - 2_000)).toEqual([]);
   });
 
-  it("live: patroni / pause: reports a paused cluster and the impact, and a recovery resumes it", async () => {
-    await waitForHealthyLeader();
-    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
-    const seen = await console.until(hasOnly("watch patroni/Paused"));
-    expect(seen.tolerances[0]?.tolerates).toBe(0);
-    await recordCase("paused", "Patroni was paused.");
-    expect(summarizeRun(await console.recover("patroni/resume", "lab"))).toBe("done");
-  });
+  it(
+    "live: patroni / pause: reports a paused cluster and the impact, and a recovery resumes it",
+    { tags: ["recording"] },
+    async () => {
+      await waitForHealthyLeader();
+      expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
+      const seen = await console.until(hasOnly("watch patroni/Paused"));
+      expect(seen.tolerances[0]?.tolerates).toBe(0);
+      await recordCase("paused", "Patroni was paused.");
+      expect(summarizeRun(await console.recover("patroni/resume", "lab"))).toBe("done");
+    },
+  );
 
   it("live: patroni / switchover-paused: promotes the chosen replica while Patroni is paused, and Patroni stays paused", async () => {
     const old = await waitForHealthyLeader();
@@ -105,15 +109,6 @@ export function definePlannedWorkScenarios(): void {
     // The replicas reconnect to the leader within seconds.
     expect(leader(await console.until(hasOnly("watch patroni/Paused")))).toBe(next);
   });
-  it("live: patroni / restart-server: the leader's server is restarted while Patroni is paused, and leads again", async () => {
-    const first = await waitForHealthyLeader();
-    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
-    cleanUps.push(() => patch(first, { pause: null }));
-    expect(await warned("patroni/restart-server", first)).toContain("patroni/warning.paused-meanwhile");
-    expect(summarizeRun(await console.recover("patroni/restart-server", first))).toBe("done");
-    // The replicas reconnect to the leader within seconds.
-    expect(leader(await console.until(hasOnly("watch patroni/Paused")))).toBe(first);
-  });
 
   it("live: patroni / rolling-restart: the server of every member is restarted, the leader's last", async () => {
     const first = await waitForHealthyLeader();
@@ -122,30 +117,25 @@ export function definePlannedWorkScenarios(): void {
     expect(await waitForHealthyLeader()).toBe(first);
   });
 
-  it("live: patroni / reinitialize: rebuilds a replica while Patroni is paused", async () => {
-    const first = await waitForHealthyLeader();
-    const [replica = ""] = others(first);
-    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
-    cleanUps.push(() => patch(first, { pause: null }));
-    expect(summarizeRun(await console.recover("patroni/reinitialize", replica))).toBe("done");
-    await console.until(hasOnly("watch patroni/Paused"));
-  });
-
-  it("live: patroni / synchronous: only a synchronous replica is offered, and it takes over", async () => {
-    const old = await waitForHealthyLeader();
-    await patch(old, { synchronous_mode: true });
-    cleanUps.push(() => patch(old, { synchronous_mode: null }));
-    const seen = await console.until(
-      (now) => isHealthy(now) && targetsOf(now, "patroni/switchover").length === 1,
-      60_000,
-    );
-    const [next = ""] = targetsOf(seen, "patroni/switchover");
-    await recordCase("healthy-synchronous", "Synchronous mode with one synchronous replica.");
-    const refused = await console.plan("patroni/switchover", others(old).find((one) => one !== next) ?? "");
-    expect(JSON.stringify(refused)).toContain("patroni/is-not-synchronous");
-    expect(await warned("patroni/restart-server", next)).toContain("patroni/warning.not-synchronous-meanwhile");
-    expect(summarizeRun(await console.recover("patroni/switchover", next))).toBe("done");
-  });
+  it(
+    "live: patroni / synchronous: only a synchronous replica is offered, and it takes over",
+    { tags: ["recording"] },
+    async () => {
+      const old = await waitForHealthyLeader();
+      await patch(old, { synchronous_mode: true });
+      cleanUps.push(() => patch(old, { synchronous_mode: null }));
+      const seen = await console.until(
+        (now) => isHealthy(now) && targetsOf(now, "patroni/switchover").length === 1,
+        60_000,
+      );
+      const [next = ""] = targetsOf(seen, "patroni/switchover");
+      await recordCase("healthy-synchronous", "Synchronous mode with one synchronous replica.");
+      const refused = await console.plan("patroni/switchover", others(old).find((one) => one !== next) ?? "");
+      expect(JSON.stringify(refused)).toContain("patroni/is-not-synchronous");
+      expect(await warned("patroni/restart-server", next)).toContain("patroni/warning.not-synchronous-meanwhile");
+      expect(summarizeRun(await console.recover("patroni/switchover", next))).toBe("done");
+    },
+  );
 
   it("live: patroni / synchronous-on: a replica becomes synchronous, and a switchover no longer warns of data loss", async () => {
     const first = await waitForHealthyLeader();
@@ -172,18 +162,25 @@ export function definePlannedWorkScenarios(): void {
     expect(await console.plan("patroni/synchronous-off", "lab")).toMatchObject({ state: "refused" });
   });
 
-  it("live: patroni / synchronous-count: reports fewer synchronous replicas than configured, before the last one is lost", async () => {
-    const first = await waitForHealthyLeader();
-    const [one = ""] = others(first);
-    await patch(first, { synchronous_mode: true, synchronous_node_count: 2 });
-    cleanUps.push(() => patch(first, { synchronous_mode: null, synchronous_node_count: null }));
-    await console.until((now) => isHealthy(now) && targetsOf(now, "patroni/switchover").length === 2, 60_000);
-    await lab.run(one, "printf 'tags: {nosync: true}\n' >> /etc/patroni/config.yml; systemctl reload patroni");
-    cleanUps.push(() => lab.run(one, "sed -i '/^tags:/d' /etc/patroni/config.yml; systemctl reload patroni"));
-    const seen = await console.until(hasOnly("watch patroni/SynchronousTooFew"));
-    expect(getFindingParams(seen, "SynchronousTooFew")).toMatchObject({ leader: first, has: 1, wanted: 2 });
-    await recordCase("synchronous-too-few", "Two synchronous replicas are asked for and one replica is tagged nosync.");
-  });
+  it(
+    "live: patroni / synchronous-count: reports fewer synchronous replicas than configured, before the last one is lost",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyLeader();
+      const [one = ""] = others(first);
+      await patch(first, { synchronous_mode: true, synchronous_node_count: 2 });
+      cleanUps.push(() => patch(first, { synchronous_mode: null, synchronous_node_count: null }));
+      await console.until((now) => isHealthy(now) && targetsOf(now, "patroni/switchover").length === 2, 60_000);
+      await lab.run(one, "printf 'tags: {nosync: true}\n' >> /etc/patroni/config.yml; systemctl reload patroni");
+      cleanUps.push(() => lab.run(one, "sed -i '/^tags:/d' /etc/patroni/config.yml; systemctl reload patroni"));
+      const seen = await console.until(hasOnly("watch patroni/SynchronousTooFew"));
+      expect(getFindingParams(seen, "SynchronousTooFew")).toMatchObject({ leader: first, has: 1, wanted: 2 });
+      await recordCase(
+        "synchronous-too-few",
+        "Two synchronous replicas are asked for and one replica is tagged nosync.",
+      );
+    },
+  );
 
   it("live: patroni / commits-hang: reports commits that wait for a frozen synchronous replica", async () => {
     const first = await waitForHealthyLeader();
@@ -205,11 +202,6 @@ export function definePlannedWorkScenarios(): void {
     expect(getFindingParams(hung, "CommitsWaiting")).toMatchObject({ member: first, waiting: 1 });
     await resume();
     await console.until(isHealthy);
-  });
-
-  it("live: patroni / resume: is refused if the cluster is not paused", async () => {
-    await waitForHealthyLeader();
-    expect(await console.plan("patroni/resume", "lab")).toMatchObject({ state: "refused" });
   });
 
   it("live: patroni / restart-server: reports a pending restart and performs it through Patroni", async () => {

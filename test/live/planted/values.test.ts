@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
+import { buildSubjectKey } from "../../../contract/logic/acceptance";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { runAsCaller } from "../../../main/ipc/caller";
 import { openLabConsole } from "../../../tools/lab/console";
@@ -157,6 +158,6 @@ async function typeNotes({ ask }, { clusterId, incidentId, node }) {
   });
   await ask("readiness:label", { nodes: [node], kind: "rack", name: "NAMEDrack" });
   const { clusters } = await ask("readiness:check", { maxAgeMs: 0 });
-  const codes = clusters[0].risks.map(({ code }) => code).slice(-1);
-  await ask("readiness:accept", { clusterId, codes, decision: { reason: typeReason("acceptance"), forMs } });
+  const keys = [buildSubjectKey("risk", clusters[0].risks.at(-1).code)];
+  await ask("warning:accept", { clusterId, keys, reason: typeReason("acceptance"), untilMs: Date.now() + forMs });
 }

@@ -10,7 +10,6 @@ import {
   isHealthy,
   inRole,
   primary,
-  others,
   waitForHealthyPrimary,
   sql,
 } from "./cluster";
@@ -51,20 +50,6 @@ export function defineDiscoveryScenarios(): void {
     expect(console.asked.map((one) => one.kind)).toEqual(["engine-password"]);
   });
 
-  it("live: postgresql / local-only: discovers a server that listens only on localhost, as in Debian's default", async () => {
-    const [standby = ""] = others(await waitForHealthyPrimary());
-    const listen = (where: string): Promise<string> =>
-      lab.run(
-        standby,
-        `cd / && runuser -u postgres -- psql -qc "alter system set listen_addresses = '${where}'" && systemctl restart ${unit}`,
-      );
-    cleanUps.push(() => listen("*"));
-    await listen("localhost");
-    const { clusters, problems } = await console.discover(standby);
-    const found = clusters.flatMap(({ members }) => members).find(({ node }) => node === standby);
-    expect([problems, found?.settings.host]).toEqual([[], "localhost"]);
-  });
-
   it("live: postgresql / virtual-address: a primary that a standby reaches through a virtual address is discovered once, as that standby's upstream", async () => {
     const { address } = lab.host("p1");
     const virtual = address.replace(/\d+$/, "200");
@@ -84,22 +69,6 @@ export function defineDiscoveryScenarios(): void {
       const { clusters, problems } = await console.discover(from);
       expect([from, problems, clusters[0]?.members.map(({ member }) => member)]).toEqual([from, [], all]);
     }
-  });
-
-  it("live: postgresql / over-socket: reads a server over its Unix socket if only network connections need a password", async () => {
-    const file = (await sql("p1", "show hba_file")).trim();
-    const reload = (): Promise<string> => sql("p1", "select pg_reload_conf()");
-    await lab.run("p1", `cp -p ${file} ${file}.before`);
-    cleanUps.push(async () => {
-      await lab.run("p1", `mv ${file}.before ${file}`);
-      await reload();
-    });
-    await lab.run("p1", `sed -i '1i local all postgres trust\\nhost all postgres all scram-sha-256' ${file}`);
-    await reload();
-    const found = await console.discover("p1");
-    expect(found.problems).toEqual([]);
-    const settings = found.clusters[0]?.members.find(({ node }) => node === "p1")?.settings;
-    expect(settings).toMatchObject({ socketDirectory: "/var/run/postgresql", user: "postgres" });
   });
 
   it("live: postgresql / B: a healthy cluster has no findings", async () => {

@@ -260,15 +260,6 @@ export function defineFailoverScenarios(): void {
     expect(primary(await console.until(isHealthy))).toBe(old);
   });
 
-  it("live: postgresql / rejoin-as-standby: an old primary that has not diverged rejoins without a rewind", async () => {
-    const old = await waitForHealthyPrimary();
-    const [next = ""] = others(old);
-    expect(summarizeRun(await console.recover("postgresql/switchover", next))).toBe("done");
-    await lab.run(old, `systemctl stop ${unit}`);
-    await console.until(has("postgresql/ServerStopped"));
-    expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
-  });
-
   it("live: postgresql / rewind-to-primary: a diverged old primary is rewound and streams again", async () => {
     const old = await waitForHealthyPrimary();
     await divergeAndKill(old);

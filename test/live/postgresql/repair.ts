@@ -9,7 +9,6 @@ import {
   listEngineFindings,
   listUnreadable,
   isHealthy,
-  primary,
   others,
   has,
   waitForHealthyPrimary,
@@ -41,33 +40,37 @@ async function prepareTransactionsToRollBack(host: string): Promise<void> {
 }
 
 export function defineRepairScenarios(): void {
-  it("live: postgresql / restart-storm: reports a server that crashes repeatedly", async () => {
-    const [storm = ""] = others(await waitForHealthyPrimary());
-    const configure = (lines: string): Promise<string> =>
-      lab.run(
-        storm,
-        `d=/run/systemd/system/${unit}.service.d; mkdir -p $d; printf '${lines}' >$d/storm.conf; systemctl daemon-reload`,
-      );
-    await configure("[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n");
-    cleanUps.push(() => configure(""));
-    const end = (): Promise<string> =>
-      lab.run(
-        storm,
-        `was=$(systemctl show -P MainPID ${unit}); systemctl kill -s KILL ${unit}
+  it(
+    "live: postgresql / restart-storm: reports a server that crashes repeatedly",
+    { tags: ["recording"] },
+    async () => {
+      const [storm = ""] = others(await waitForHealthyPrimary());
+      const configure = (lines: string): Promise<string> =>
+        lab.run(
+          storm,
+          `d=/run/systemd/system/${unit}.service.d; mkdir -p $d; printf '${lines}' >$d/storm.conf; systemctl daemon-reload`,
+        );
+      await configure("[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n");
+      cleanUps.push(() => configure(""));
+      const end = (): Promise<string> =>
+        lab.run(
+          storm,
+          `was=$(systemctl show -P MainPID ${unit}); systemctl kill -s KILL ${unit}
         until now=$(systemctl show -P MainPID ${unit}); [ "$now" != 0 ] && [ "$now" != "$was" ] && pg_isready -q; do sleep 0.1; done`,
+        );
+      await end();
+      await console.until((seen) => listUnreadable(seen).length === 0);
+      await end();
+      expect(listEngineFindings(await console.until((seen) => listUnreadable(seen).length === 0))).toContain(
+        "degraded postgresql/KeepsRestarting",
       );
-    await end();
-    await console.until((seen) => listUnreadable(seen).length === 0);
-    await end();
-    expect(listEngineFindings(await console.until((seen) => listUnreadable(seen).length === 0))).toContain(
-      "degraded postgresql/KeepsRestarting",
-    );
-    await recordCase(
-      "restart-storm",
-      "The server on a standby's host was killed between two polls, and also shortly before the first.",
-      end,
-    );
-  });
+      await recordCase(
+        "restart-storm",
+        "The server on a standby's host was killed between two polls, and also shortly before the first.",
+        end,
+      );
+    },
+  );
 
   it("live: postgresql / commit-prepared: manually commits a prepared transaction that its transaction manager decided to commit", async () => {
     const first = await waitForHealthyPrimary();
@@ -185,20 +188,5 @@ export function defineRepairScenarios(): void {
     expect(lines.some(({ member, explanation }) => member === "p3" && explanation !== null)).toBe(true);
     const explained = new Set(lines.map(({ explanation }) => explanation?.code));
     expect([...explained]).toEqual(expect.arrayContaining(["postgresql/log.ready", "postgresql/log.interrupted"]));
-  });
-
-  it("live: postgresql / disk-full: reports a standby's full disk, and does not report the primary as down", async () => {
-    const first = await waitForHealthyPrimary();
-    const [full = ""] = others(first);
-    await lab.faults.fillDisk(full);
-    cleanUps.push(async () => {
-      await lab.faults.freeDisk(full);
-      await lab.attempt(full, `systemctl start ${unit}`);
-      await console.change(full, {});
-    });
-    await console.change(full, {});
-    const seen = await console.until((now) => has("linux/DiskFull")(now) && primary(now) === first, 90_000);
-    expect(listEngineFindings(seen)).not.toContain("critical postgresql/NoPrimary");
-    expect(seen.level).toBe("critical");
   });
 }

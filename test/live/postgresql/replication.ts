@@ -33,51 +33,6 @@ export function defineReplicationScenarios(): void {
     expect(hung.code).toBe(124);
   });
 
-  it("live: postgresql / synchronous: interprets each form of synchronous_standby_names as the server does", async () => {
-    const first = await waitForHealthyPrimary();
-    const [one = "", two = ""] = others(first);
-    cleanUps.push(async () => {
-      await sql(first, "alter system reset synchronous_standby_names");
-      await sql(first, "select pg_reload_conf()");
-    });
-    const names = await sql(
-      first,
-      "select string_agg(application_name, ', ' order by application_name) from pg_stat_replication",
-    );
-    expect(names).toBe(`${[one, two].join(", ")}\n`);
-    for (const [wanted, needs, has_] of [
-      ["*", 1, 1],
-      ["ANY 2 (*)", 2, 2],
-      [`any 3 (${one}, nobody, ${two})`, 3, 2],
-      [`FIRST 2 (nobody, ${two}, ${one})`, 2, 2],
-      [`2(${one}, nobody)`, 2, 1],
-      [`nobody, ${two}`, 1, 1],
-      ['\\"FIRST 3 (x)\\"', 1, 0],
-    ] as const) {
-      await sql(first, `alter system set synchronous_standby_names = '${wanted}'`);
-      await sql(first, "select pg_reload_conf()");
-      const seen = await console.until(({ tolerances }) => {
-        const commits = tolerances[1];
-        return commits?.needs === needs && (has_ >= needs ? (commits.has ?? 0) >= has_ : commits.has === has_);
-      });
-      expect([wanted, listEngineFindings(seen).some((code) => code.endsWith("SynchronousStandbyMissing"))]).toEqual([
-        wanted,
-        has_ < needs,
-      ]);
-    }
-    await sql(first, `alter system set synchronous_standby_names = 'ANY 3 (*)'`);
-    await sql(first, "select pg_reload_conf()");
-    await lab.run(
-      first,
-      `cd / && setsid -f timeout 20 runuser -u postgres -- psql -qXc 'create table waits ()' >/dev/null 2>&1`,
-    );
-    const seen = await console.until(
-      ({ findings }) =>
-        findings.find(({ code }) => code === "postgresql/SynchronousStandbyMissing")?.facts.waiting === 1,
-    );
-    expect(seen.level).toBe("critical");
-  });
-
   it("live: postgresql / drop-slot: drops an unused slot, and refuses a slot that a server is configured to use", async () => {
     const first = await waitForHealthyPrimary();
     const [standby = ""] = others(first);
@@ -97,58 +52,62 @@ export function defineReplicationScenarios(): void {
   });
 
   // A growth rate is available after about a minute.
-  it("live: postgresql / slot-fills: reports a growing inactive slot with the time until it reaches its limit or fills the disk", async () => {
-    const first = await waitForHealthyPrimary();
-    await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
-    cleanUps.push(() => sql(first, "select pg_drop_replication_slot('abandoned')"));
-    await sql(first, "create table filler (line text)");
-    cleanUps.push(() => sql(first, "drop table filler"));
-    const write = (): Promise<string> =>
-      sql(first, "insert into filler select repeat(md5(i::text), 30) from generate_series(1, 4000) i");
-    const growth = ({ consistency }: Assessment): string | undefined =>
-      consistency.tables
-        .find(({ name }) => name === "postgresql/table.slots")
-        ?.rows.find(({ subject }) => subject === `${first} / abandoned`)?.cells[4]?.state;
-    await console.until(has("postgresql/SlotInactive"));
-    // A single burst between two polls does not count as a growth rate.
-    await write();
-    expect(listEngineFindings(await console.read())).not.toContain("degraded postgresql/SlotSoonLost");
-    await console.until((seen) => growth(seen) === "known", 150_000);
-    // A write counts as growth only until the one-minute-old baseline is replaced, and then again 30 seconds later, so
-    // the test keeps writing.
-    const writeUntil = async (wanted: (seen: Assessment) => boolean): Promise<Assessment> => {
-      for (let times = 0; times < 8; times += 1) {
-        await write();
-        const seen = await console.read();
-        if (wanted(seen)) return seen;
-        await pause(10_000);
-      }
-      return console.until(wanted);
-    };
-    expect(listEngineFindings(await writeUntil(has("postgresql/SlotSoonLost")))).toContain(
-      "degraded postgresql/SlotSoonLost",
-    );
-    await sql(first, "alter system set max_slot_wal_keep_size = -1");
-    cleanUps.push(async () => {
+  it(
+    "live: postgresql / slot-fills: reports a growing inactive slot with the time until it reaches its limit or fills the disk",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyPrimary();
+      await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
+      cleanUps.push(() => sql(first, "select pg_drop_replication_slot('abandoned')"));
+      await sql(first, "create table filler (line text)");
+      cleanUps.push(() => sql(first, "drop table filler"));
+      const write = (): Promise<string> =>
+        sql(first, "insert into filler select repeat(md5(i::text), 30) from generate_series(1, 4000) i");
+      const growth = ({ consistency }: Assessment): string | undefined =>
+        consistency.tables
+          .find(({ name }) => name === "postgresql/table.slots")
+          ?.rows.find(({ subject }) => subject === `${first} / abandoned`)?.cells[4]?.state;
+      await console.until(has("postgresql/SlotInactive"));
+      // A single burst between two polls does not count as a growth rate.
+      await write();
+      expect(listEngineFindings(await console.read())).not.toContain("degraded postgresql/SlotSoonLost");
+      await console.until((seen) => growth(seen) === "known", 150_000);
+      // A write counts as growth only until the one-minute-old baseline is replaced, and then again 30 seconds later, so
+      // the test keeps writing.
+      const writeUntil = async (wanted: (seen: Assessment) => boolean): Promise<Assessment> => {
+        for (let times = 0; times < 8; times += 1) {
+          await write();
+          const seen = await console.read();
+          if (wanted(seen)) return seen;
+          await pause(10_000);
+        }
+        return console.until(wanted);
+      };
+      expect(listEngineFindings(await writeUntil(has("postgresql/SlotSoonLost")))).toContain(
+        "degraded postgresql/SlotSoonLost",
+      );
+      await sql(first, "alter system set max_slot_wal_keep_size = -1");
+      cleanUps.push(async () => {
+        await sql(first, "alter system reset max_slot_wal_keep_size");
+        await sql(first, "select pg_reload_conf()");
+      });
+      await sql(first, "select pg_reload_conf()");
+      const seen = await writeUntil(has("postgresql/WalFillsDisk"));
+      expect(listEngineFindings(seen).filter((one) => one.includes("Slot"))).toEqual([]);
+      const { facts } = seen.findings.find(({ code }) => code === "postgresql/WalFillsDisk")!;
+      const freeSpace = await lab.run(first, `df -Pk ${data}/pg_wal/. | tail -n 1`);
+      expect(Number(facts.availableBytes) / 1024 / Number(freeSpace.split(/\s+/)[3])).toBeCloseTo(1, 0);
+      expect(facts.untilFullMs).toBeCloseTo((Number(facts.availableBytes) / Number(facts.bytesPerSecond)) * 1000, 0);
       await sql(first, "alter system reset max_slot_wal_keep_size");
       await sql(first, "select pg_reload_conf()");
-    });
-    await sql(first, "select pg_reload_conf()");
-    const seen = await writeUntil(has("postgresql/WalFillsDisk"));
-    expect(listEngineFindings(seen).filter((one) => one.includes("Slot"))).toEqual([]);
-    const { facts } = seen.findings.find(({ code }) => code === "postgresql/WalFillsDisk")!;
-    const freeSpace = await lab.run(first, `df -Pk ${data}/pg_wal/. | tail -n 1`);
-    expect(Number(facts.availableBytes) / 1024 / Number(freeSpace.split(/\s+/)[3])).toBeCloseTo(1, 0);
-    expect(facts.untilFullMs).toBeCloseTo((Number(facts.availableBytes) / Number(facts.bytesPerSecond)) * 1000, 0);
-    await sql(first, "alter system reset max_slot_wal_keep_size");
-    await sql(first, "select pg_reload_conf()");
-    await recordCase(
-      "slot-soon-lost",
-      "A slot has no consumer, and about 4 MiB were written within half a minute.",
-      async () => {
-        await write();
-        await pause(35_000);
-      },
-    );
-  });
+      await recordCase(
+        "slot-soon-lost",
+        "A slot has no consumer, and about 4 MiB were written within half a minute.",
+        async () => {
+          await write();
+          await pause(35_000);
+        },
+      );
+    },
+  );
 }

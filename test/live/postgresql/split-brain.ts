@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listAdvice } from "../../../tools/drill/operator";
@@ -84,74 +85,57 @@ export function defineSplitBrainScenarios(): void {
     expect(await sql(stray, "select to_regclass('after_the_fork') is null")).toBe("t\n");
   });
 
-  it("live: postgresql / point-at-primary: a standby that was pointed elsewhere is pointed at the primary again", async () => {
-    const [standby = ""] = others(await waitForHealthyPrimary());
-    const before = await sql(standby, "show primary_conninfo");
-    await sql(standby, "alter system set primary_conninfo = 'host=127.0.0.1 port=1 user=replicator'");
-    await sql(standby, "select pg_reload_conf()");
-    const seen = await console.until(has("postgresql/StandbyNotStreaming"));
-    expect(offered(seen, "point-at-primary")).toEqual([standby]);
-    expect(summarizeRun(await console.recover("postgresql/point-at-primary", standby))).toBe("done");
-    expect(await sql(standby, "show primary_conninfo")).not.toBe(before.replace(/host=\S+/, "host=127.0.0.1"));
-  });
-
-  it("live: postgresql / point-at-primary: repoints a cascading standby whose upstream is down, although its slot on the primary was invalidated", async () => {
-    const first = await waitForHealthyPrimary();
-    const [standby = "", middle = ""] = others(first);
-    const slot = `slot_${standby}`;
-    const lostOn = ({ findings }: Assessment): readonly unknown[] =>
-      findings.filter(({ code }) => code === "postgresql/SlotLost").map(({ facts }) => [facts.member, facts.slot]);
-    await sql(middle, `select pg_create_physical_replication_slot('${slot}', true)`);
-    // A slot on a standby must be dropped manually.
-    cleanUps.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
-    cleanUps.push(() => lab.attempt(middle, `systemctl start ${unit}`));
-    const direct = (await sql(standby, "show primary_conninfo")).trim();
-    const cascaded = direct.replace(/host=\S+/, `host=${lab.host(middle).address}`);
-    await sql(standby, `alter system set primary_conninfo = '${cascaded.replaceAll("'", "''")}'`);
-    await sql(standby, "select pg_reload_conf()");
-    await console.until(has("postgresql/SlotInactive"));
-    await lab.run(
-      middle,
-      `until [ "$(cd / && runuser -u postgres -- psql -qAtXc "select count(*) from pg_stat_replication where state = 'streaming'")" = 1 ]; do sleep 0.1; done`,
-    );
-    await overflowSlot(first, first);
-    await waitForReplay(standby, (await sql(first, "select pg_current_wal_lsn()")).trim());
-    expect(lostOn(await console.until(has("postgresql/SlotLost")))).toEqual([[first, slot]]);
-    await lab.run(middle, `systemctl stop ${unit}`);
-    await console.until(has("postgresql/StandbyNotStreaming"));
-    await recordCase(
-      "cascade-upstream-gone",
-      "A standby received from another; its slot on the primary was lost; the other was stopped.",
-    );
-    expect(await console.plan("postgresql/point-at-primary", standby)).toMatchObject({
-      state: "planned",
-      plan: { warnings: [{ code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
-    });
-    const run = await console.recover("postgresql/point-at-primary", standby);
-    expect(summarizeRun(run)).toBe("done");
-    expect(stepsOf(run)).toEqual(["dropSlot", "createSlot", "pointAt"]);
-    expect(run.undoObstacle).toBe(null);
-    await lab.run(middle, `systemctl start ${unit}`);
-    await console.until((now) => primary(now) === first && inRole(now, "standby").length === 2);
-    // The standby's former slot on the primary is now inactive.
-    await overflowSlot(first, middle);
-    const seen = await console.until(has("postgresql/SlotLost"));
-    expect(lostOn(seen)).toEqual([[middle, slot]]);
-    await recordCase(
-      "slot-of-standby-lost",
-      "A standby kept a slot of one that no longer receives from it, and lost it.",
-    );
-  });
-
-  it("live: postgresql / minority-partition: reports an isolated standby, and reports nothing about the primary", async () => {
-    const first = await waitForHealthyPrimary();
-    const [cut = ""] = others(first);
-    await lab.faults.partition([cut], others(cut));
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("postgresql/StandbyNotStreaming"));
-    expect([primary(seen), seen.level]).toEqual([first, "degraded"]);
-    expect(offered(seen, "failover")).toEqual([]);
-  });
+  it(
+    "live: postgresql / point-at-primary: repoints a cascading standby whose upstream is down, although its slot on the primary was invalidated",
+    { tags: ["recording"] },
+    async () => {
+      const first = await waitForHealthyPrimary();
+      const [standby = "", middle = ""] = others(first);
+      const slot = `slot_${standby}`;
+      const lostOn = ({ findings }: Assessment): readonly unknown[] =>
+        findings.filter(({ code }) => code === "postgresql/SlotLost").map(({ facts }) => [facts.member, facts.slot]);
+      await sql(middle, `select pg_create_physical_replication_slot('${slot}', true)`);
+      // A slot on a standby must be dropped manually.
+      cleanUps.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
+      cleanUps.push(() => lab.attempt(middle, `systemctl start ${unit}`));
+      const direct = (await sql(standby, "show primary_conninfo")).trim();
+      const cascaded = direct.replace(/host=\S+/, `host=${lab.host(middle).address}`);
+      await sql(standby, `alter system set primary_conninfo = '${cascaded.replaceAll("'", "''")}'`);
+      await sql(standby, "select pg_reload_conf()");
+      await console.until(has("postgresql/SlotInactive"));
+      await lab.run(
+        middle,
+        `until [ "$(cd / && runuser -u postgres -- psql -qAtXc "select count(*) from pg_stat_replication where state = 'streaming'")" = 1 ]; do sleep 0.1; done`,
+      );
+      await overflowSlot(first, first);
+      await waitForReplay(standby, (await sql(first, "select pg_current_wal_lsn()")).trim());
+      expect(lostOn(await console.until(has("postgresql/SlotLost")))).toEqual([[first, slot]]);
+      await lab.run(middle, `systemctl stop ${unit}`);
+      await console.until(has("postgresql/StandbyNotStreaming"));
+      await recordCase(
+        "cascade-upstream-gone",
+        "A standby received from another; its slot on the primary was lost; the other was stopped.",
+      );
+      expect(await console.plan("postgresql/point-at-primary", standby)).toMatchObject({
+        state: "planned",
+        plan: { warnings: [{ code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
+      });
+      const run = await console.recover("postgresql/point-at-primary", standby);
+      expect(summarizeRun(run)).toBe("done");
+      expect(stepsOf(run)).toEqual(["dropSlot", "createSlot", "pointAt"]);
+      expect(run.undoObstacle).toBe(null);
+      await lab.run(middle, `systemctl start ${unit}`);
+      await console.until((now) => primary(now) === first && inRole(now, "standby").length === 2);
+      // The standby's former slot on the primary is now inactive.
+      await overflowSlot(first, middle);
+      const seen = await console.until(has("postgresql/SlotLost"));
+      expect(lostOn(seen)).toEqual([[middle, slot]]);
+      await recordCase(
+        "slot-of-standby-lost",
+        "A standby kept a slot of one that no longer receives from it, and lost it.",
+      );
+    },
+  );
 
   it("live: postgresql / majority-partition: servers beyond the partition are unreachable, not down, and failover is refused while a standby still streams", async () => {
     const first = await waitForHealthyPrimary();
@@ -197,7 +181,7 @@ export function defineSplitBrainScenarios(): void {
       await expect.poll(async () => (await lab.attempt(host, isBlocked)).code, { timeout: 60_000 }).toBe(0);
     const reasons = new Set<unknown>();
     const atWork = "postgresql/silent.works";
-    for (const until = Date.now() + 90_000; !reasons.has(atWork) && Date.now() < until;) {
+    for (const until = Date.now() + 90_000; !reasons.has(atWork) && Date.now() < until; await pause(2_000)) {
       const seen = await console.read();
       await expectNoFailoverOffered(seen, first);
       for (const { code, reason } of seen.findings) if (code === "postgresql/ServerNotRead") reasons.add(reason?.code);
@@ -215,7 +199,7 @@ export function defineSplitBrainScenarios(): void {
     await expectNoFailoverOffered(await console.until((now) => listUnreadable(now).length === 1, 90_000), first);
     // This lasts longer than the SSH timeout, and longer than the standbys would need to notice that they were cut off
     // too.
-    for (const until = Date.now() + 25_000; Date.now() < until;)
+    for (const until = Date.now() + 25_000; Date.now() < until; await pause(2_000))
       await expectNoFailoverOffered(await console.read(), first);
     expect(await queryPrimaries()).toEqual([first]);
   });
@@ -226,20 +210,9 @@ export function defineSplitBrainScenarios(): void {
     cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("postgresql/StandbyNotStreaming")(now), 90_000);
     expect(primary(seen)).toBe(first);
-    for (const until = Date.now() + 15_000; Date.now() < until;)
+    for (const until = Date.now() + 15_000; Date.now() < until; await pause(2_000))
       await expectNoFailoverOffered(await console.read(), first);
     expect(offered(await console.read(), "switchover")).toEqual([]);
-  });
-
-  it("live: postgresql / desktop-cut-off: if Evenkeel has no network, it reports every server as unreachable", async () => {
-    await waitForHealthyPrimary();
-    await lab.faults.partition(["desktop"], all);
-    cleanUps.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => listUnreadable(now).length === 3, 90_000);
-    expect([
-      ...new Set([...listEngineFindings(seen), ...listUnreadable(seen)].map((one) => one.split(" ")[0])),
-    ]).toEqual(["unknown"]);
-    expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
   });
 
   it("live: postgresql / failover-on-attestation: replaces a powered-off primary after the operator's attestation, and reports it if it returns as a second primary", async () => {

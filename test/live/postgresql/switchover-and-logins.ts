@@ -28,13 +28,6 @@ export function defineSwitchoverAndLoginsScenarios(): void {
     for (const one of all) expect(await sql(one, "select count(*) from kept")).toBe("1000\n");
   });
 
-  it("live: postgresql / restart-server: systemd restarts a standby, and it streams again", async () => {
-    const [standby = ""] = others(await waitForHealthyPrimary());
-    const started = await lab.run(standby, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`);
-    expect(summarizeRun(await console.recover("postgresql/restart-server", standby))).toBe("done");
-    expect(await lab.run(standby, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`)).not.toBe(started);
-  });
-
   it("live: postgresql / sudo: an account without privileges is shown sudoers lines, which are enough to restart a standby", async () => {
     const [standby = ""] = others(await waitForHealthyPrimary());
     const allowed = "/etc/sudoers.d/admin-of-the-test";

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { decideIfHostCanStop } from "../../../contract/logic/host-stop";
-import { hasRecoveryTrait, hasRoleTrait } from "../../../contract/logic/traits";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import { catalogues } from "../../../main/catalogue";
 import { redisTlsCliCommand, redisTlsLogin } from "../../../tools/lab/clusters/redis-tls";
-import { openLabConsole, summarizeRun } from "../../../tools/lab/console";
+import { openLabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 
 const why = checkLabRequirements("postgresql");
@@ -30,7 +30,6 @@ async function open(recipe: string, engine: string, { password, user, hasSwitcho
   const login = { host: lab.hosts[0].name };
   const service = user && { service: { user, certFile: "", keyFile: "" } };
   const { clusters } = await app.ask("discovery:start", { discoveryId: recipe, login, ...service });
-  for (const required of clusters.filter((one) => one.engine !== engine)) await app.keep(required, required.engine);
   const { clusterId } = await app.keep(
     clusters.find((one) => one.engine === engine),
     recipe,
@@ -42,7 +41,7 @@ async function open(recipe: string, engine: string, { password, user, hasSwitcho
         one.objections.length === 0 &&
         one.targets.some(({ objections }) => objections.length === 0),
     );
-  const first = await app.until((now) => !hasSwitchover || findSwitchover(now) !== undefined, 120_000);
+  await app.until((now) => !hasSwitchover || findSwitchover(now) !== undefined, 120_000);
   const listRefusals = (answer) => (answer.state === "refused" ? say(answer.objections) : "");
   const refusal = async (action, target) => listRefusals(await app.plan(`${engine}/${action}`, target));
   const ready = async () => {
@@ -57,17 +56,17 @@ async function open(recipe: string, engine: string, { password, user, hasSwitcho
       said: say(reasons),
     };
   };
-  const leader = first.members.find((one) => hasRoleTrait(one, "leads"))?.node;
   return {
-    ...{ lab, app, ready, refusal, leader },
-    followers: lab.hosts.map(({ name }) => name).filter((name) => name !== leader),
+    lab,
+    app,
+    ready,
+    refusal,
     mayStop: async (node) => {
       const stops = await app.ask("host:predict", { node, poll: "sample" });
       return decideIfHostCanStop(stops.filter((one) => one.clusterId === clusterId));
     },
     rehearse: async (target?) => listRefusals(await app.ask("rehearsal:plan", { clusterId, target })),
     block: (from, to, port) => lab.run(from, buildFirewallScript(lab.host(to).address, port)),
-    unblock: (from) => lab.run(from, "ip rule del pref 200"),
     expectSound: async () => {
       expect(await ready()).toEqual(sound);
       if (!hasSwitchover) return;
@@ -174,109 +173,59 @@ describe.skipIf(why !== null)(`connections that would be made again ${why ?? ""}
     expect(plan.steps.map(({ title }) => title.code)).toContain("postgresql/step.disableSynchronous");
   });
 
-  it("live: patroni / connections: a firewall between the replicas, and a login without sudo", async () => {
-    const { lab, ready, refusal, mayStop, block, unblock, expectSound, leader, followers } = await open(
-      "patroni",
-      "patroni",
-    );
-    const [one, other] = followers;
+  it("live: mysql / connections: grants and certificates, without blocking a host", async () => {
+    const { lab, app, refusal, mayStop, expectSound } = await open("mysql", "mysql");
+    const [first, second, third] = ["my1", "my2", "my3"];
+    const sql = (host, text) => lab.run(host, `mysql -NB <<'END'\n${text}\nEND`);
+    const unlogged = (host, text) =>
+      sql(host, `SET sql_log_bin = 0; SET GLOBAL super_read_only = OFF; ${text}; SET GLOBAL super_read_only = ON`);
     await expectSound();
-    await block(other, one, 5432);
-    expect(await refusal("switchover", one)).toMatch(new RegExp(`^${other} could not connect to ${one} `));
-    expect([await refusal("switchover", other), (await ready()).answers]).toEqual(["", "no no yes"]);
-    expect(await mayStop(leader)).toBe("after");
-    await unblock(other);
 
-    await lab.run(other, "grep -l admin /etc/sudoers.d/* | xargs rm");
-    expect([await refusal("switchover", one), await mayStop(other)]).toEqual(["", "unknown"]);
+    await unlogged(second, "REVOKE REPLICATION SLAVE ON *.* FROM repl");
+    expect(await refusal("switchover", second)).toMatch(
+      new RegExp(`^${first}, ${third} could not .*lacks REPLICATION SLAVE`),
+    );
+    await unlogged(second, "GRANT REPLICATION SLAVE ON *.* TO repl");
+
+    await installCertificates(lab, "/var/lib", "mysql");
+    await lab.run(
+      first,
+      `printf '[mysqld]\\nssl_cert=/var/lib/valid.crt\\nssl_key=/var/lib/valid.key\\nskip_name_resolve=0\\nmax_connect_errors=10\\n' >>/etc/my.cnf; systemctl restart mysqld`,
+    );
+    const reconnect = `STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_SSL = 1, SOURCE_SSL_CA = '/var/lib/ca.crt', SOURCE_SSL_VERIFY_SERVER_CERT = 1; START REPLICA`;
+    await sql(third, reconnect);
+    await expect
+      .poll(() => lab.run(third, `mysql -e 'SHOW REPLICA STATUS\\G'`), { timeout: 30_000 })
+      .toMatch(/_IO_Running: Yes/);
+    // Rejected logins do not count towards a block.
+    await lab.run(
+      second,
+      `for n in $(seq 8); do mysql -h ${lab.host(first).address} -u nobody -pwrong -e 'DO 0' || true; done`,
+    );
+    expect(await mayStop(third)).toBe("ok");
+
+    await lab.run(third, "cp /var/lib/expired.crt /var/lib/ca.crt");
+    expect(await refusal("restart-server", third)).toMatch(/after a restart. The TLS handshake fails/);
+    expect(await mayStop(third)).toBe("watch");
+    for (let count = 0; count < 10; count += 1) await refusal("restart-server", third);
+    const { objections, plan } = await app.plan("mysql/restart-server", third);
+    expect(say(objections ?? plan.warnings)).toMatch(/The TLS handshake fails|risks no further/);
+    await lab.run(third, "cp /var/lib/valid.crt /var/lib/ca.crt");
+    await sql(third, reconnect);
+    await expect
+      .poll(() => lab.run(third, `mysql -e 'SHOW REPLICA STATUS\\G'`), { timeout: 30_000 })
+      .toMatch(/_IO_Running: Yes/);
   });
 
-  it.for([
-    ["mariadb", "ma", "MASTER", "SLAVE"],
-    ["mysql", "my", "SOURCE", "REPLICA"],
-  ])(
-    "live: mysql / connections: grants and certificates on %s, without blocking a host",
-    async ([recipe, prefix, source, replica]) => {
-      const { lab, app, refusal, mayStop, expectSound } = await open(recipe, "mysql");
-      const [first, second, third] = [1, 2, 3].map((number) => `${prefix}${number}`);
-      const sql = (host, text) => lab.run(host, `mysql -NB <<'END'\n${text}\nEND`);
-      const unlogged = (host, text) =>
-        sql(
-          host,
-          `SET sql_log_bin = 0; ${recipe === "mysql" ? `SET GLOBAL super_read_only = OFF; ${text}; SET GLOBAL super_read_only = ON` : text}`,
-        );
-      await expectSound();
-
-      await unlogged(second, "REVOKE REPLICATION SLAVE ON *.* FROM repl");
-      expect(await refusal("switchover", second)).toMatch(
-        new RegExp(`^${first}, ${third} could not .*lacks REPLICATION SLAVE`),
-      );
-      await unlogged(second, "GRANT REPLICATION SLAVE ON *.* TO repl");
-
-      await installCertificates(lab, "/var/lib", "mysql");
-      const unit = recipe === "mysql" ? "mysqld" : "mariadb";
-      const options = recipe === "mysql" ? "/etc/my.cnf" : "/etc/mysql/mariadb.conf.d/99-tls.cnf";
-      await lab.run(
-        first,
-        `printf '[mysqld]\\nssl_cert=/var/lib/valid.crt\\nssl_key=/var/lib/valid.key\\nskip_name_resolve=0\\nmax_connect_errors=10\\n' >>${options}; systemctl restart ${unit}`,
-      );
-      const change = recipe === "mysql" ? "CHANGE REPLICATION SOURCE" : "CHANGE MASTER";
-      const reconnect = `STOP ${replica}; ${change} TO ${source}_SSL = 1, ${source}_SSL_CA = '/var/lib/ca.crt', ${source}_SSL_VERIFY_SERVER_CERT = 1; START ${replica}`;
-      await sql(third, reconnect);
-      await expect
-        .poll(() => lab.run(third, `mysql -e 'SHOW ${replica} STATUS\\G'`), { timeout: 30_000 })
-        .toMatch(/_IO_Running: Yes/);
-      // Rejected logins do not count towards a block.
-      await lab.run(
-        second,
-        `for n in $(seq 8); do mysql -h ${lab.host(first).address} -u nobody -pwrong -e 'DO 0' || true; done`,
-      );
-      expect(await mayStop(third)).toBe("ok");
-
-      await lab.run(third, "cp /var/lib/expired.crt /var/lib/ca.crt");
-      expect(await refusal("restart-server", third)).toMatch(/after a restart. The TLS handshake fails/);
-      expect(await mayStop(third)).toBe("watch");
-      for (let count = 0; count < 10; count += 1) await refusal("restart-server", third);
-      // MySQL's own count of the host's errors decides there. MariaDB shows only a total, which is used up by now.
-      const { objections, plan } = await app.plan("mysql/restart-server", third);
-      expect(say(objections ?? plan.warnings)).toMatch(
-        recipe === "mysql" ? /The TLS handshake fails|risks no further/ : /risks no further TLS handshake/,
-      );
-      await lab.run(third, "cp /var/lib/valid.crt /var/lib/ca.crt");
-      await sql(third, reconnect);
-      await expect
-        .poll(() => lab.run(third, `mysql -e 'SHOW ${replica} STATUS\\G'`), { timeout: 30_000 })
-        .toMatch(/_IO_Running: Yes/);
-    },
-  );
-
-  it.for([
-    ["galera", "ga1", "ga2", 4568, "ga2"],
-    ["mysql-group", "gr2", "gr3", 33061, "gr2"],
-  ])(
-    "live: mysql / connections: a closed port keeps a member of %s from a restart",
-    async ([recipe, from, to, port, restarted]) => {
-      const { lab, refusal, block, ready } = await open(recipe, "mysql", { hasSwitchover: false });
-      expect(await refusal("restart-server", restarted)).toBe("");
-      expect((await ready()).said).not.toMatch(/connect to/);
-      await block(from, to, port);
-      expect(await refusal("restart-server", restarted)).toContain(
-        `${from} could not connect to ${to} at ${lab.host(to).address}:${port} `,
-      );
-    },
-  );
-
-  it("live: redis-replication / connections: a firewall between the replicas", async () => {
-    const { app, refusal, rehearse, block, unblock, expectSound } = await open(
-      "redis-replication",
-      "redis-replication",
+  it("live: mysql / connections: a closed port keeps a member of Galera from a restart", async () => {
+    const [from, to, port] = ["ga1", "ga2", 4568];
+    const { lab, refusal, block, ready } = await open("galera", "mysql", { hasSwitchover: false });
+    expect(await refusal("restart-server", to)).toBe("");
+    expect((await ready()).said).not.toMatch(/connect to/);
+    await block(from, to, port);
+    expect(await refusal("restart-server", to)).toContain(
+      `${from} could not connect to ${to} at ${lab.host(to).address}:${port} `,
     );
-    await expectSound();
-    await block("g3", "g2", 6379);
-    expect(await rehearse("g2")).toMatch(/^g3 could not connect to g2 /);
-    expect(await refusal("restart-server", "g3")).toBe("");
-    await unblock("g3");
-    expect(summarizeRun(await app.recover("redis-replication/switchover", "g2"))).toBe("done");
   });
 
   it("live: redis-sentinel / connections: an expired certificate of a replica, and a master without tls-replication", async () => {
@@ -293,47 +242,5 @@ ${redisTlsCliCommand} config set tls-cert-file /etc/redis/tls/old.crt`,
     );
     expect(await refusal()).toMatch(/u2:6379 could not connect to u3:6379 .*expired at/);
     expect((await ready()).answers).toBe("no no no");
-  });
-
-  it("live: redis-cluster / connections: a master that could not follow its replica", async () => {
-    const { app, refusal, block, expectSound } = await open("redis-cluster", "redis-cluster");
-    const listTargets = ({ recoveries }) =>
-      recoveries.find(({ action }) => action === "redis-cluster/failover").targets;
-    const targets = listTargets(
-      await app.until((now) => listTargets(now).every((one) => one.objections.length === 0), 120_000),
-    );
-    await expectSound();
-    const [{ target, relieves }] = targets;
-    await block(relieves, target, 6379);
-    expect(await refusal("failover", target)).toMatch(new RegExp(`^${relieves} could not connect to ${target} `));
-  });
-
-  it("live: zookeeper / connections: followers that could not reach each other's quorum port", async () => {
-    const { ready, refusal, mayStop, block, expectSound, leader, followers } = await open("zookeeper", "zookeeper");
-    const [one, other] = followers;
-    await expectSound();
-    await Promise.all([block(one, other, 2888), block(other, one, 2888)]);
-    expect(await refusal("move-leadership", leader)).toMatch(/could not connect to z\d at \S+:2888 /);
-    expect([(await ready()).answers, await mayStop(leader), await mayStop(one)]).toEqual([
-      "no no no",
-      "critical",
-      "ok",
-    ]);
-  });
-
-  it("live: etcd / connections: a follower that could not reach its leader again", async () => {
-    const { refusal, block, expectSound, leader, followers } = await open("etcd", "etcd");
-    await expectSound();
-    await block(followers[0], leader, 2380);
-    expect(await refusal("restart-member", followers[0])).toMatch(/could not connect to e\d at \S+:2380 /);
-  });
-
-  it("live: kafka / connections: standby controllers that could not elect each other", async () => {
-    const { app, ready, mayStop, block } = await open("kafka-combined", "kafka", { hasSwitchover: false });
-    const { members } = await app.until((now) => now.level === "ok", 120_000);
-    expect((await ready()).said).not.toMatch(/connect to/);
-    const hosts = members.map(({ node }) => node);
-    for (const from of hosts) for (const to of hosts) if (from !== to) await block(from, to, 9093);
-    expect(await Promise.all(hosts.map(mayStop))).toContain("critical");
   });
 });

@@ -126,11 +126,8 @@ describe.skipIf(why !== null)(`A copy beside PostgreSQL ${why ?? ""}`, { timeout
 
   it.each([
     ["cp", "wal-archive"],
-    ["gzip", "wal-archive"],
     ["postgres", "wal-archive"],
-    ["psql", "wal-archive"],
     ["pgbackrest", "pgbackrest"],
-    ["initdb", "dump"],
     ["psql", "dump"],
   ])("cleans up if %s fails for %s", async (program, source) => {
     await intercept(

@@ -6,7 +6,8 @@ import { openLabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 
 /** These follow the load of the machine that runs the lab. */
-const machinePattern = /pause in JVM|fsync-ing|took too long|slow fdatasync|heartbeat on time|\[gc\]|overhead, spent/;
+const machinePattern =
+  /pause in JVM|fsync-ing|took too long|slow fdatasync|heartbeat on time|\[gc\]|overhead, spent|Took \d+ms to send/;
 /** The first polls of `watch` test the ports and take the fingerprints. */
 const watchMs = 8_000;
 
@@ -21,30 +22,35 @@ export function expectNoTraces(rows) {
       async () => {
         const lab = await startLab(recipe);
         onTestFinished(() => lab.stop());
-        const app = openConsole(lab, login, true);
-        const [deps] = startInvestigations.mock.lastCall;
-        const { clusters } = await app.ask("discovery:start", {
-          discoveryId: "traces",
-          login: { host: lab.hosts[0].name },
-          ...(login && { service: { user: login.user, certFile: "", keyFile: "" } }),
-        });
-        // Discovery tries the logins that may work, so a server may log one that it has refused.
-        const startedAtMs = Date.now();
-        const { clusterId } = await app.keep(
-          clusters.find((one) => one.engine === engine),
-          engine,
-        );
-        await useEverything({ lab, login, app, deps, clusterId });
-
-        const report = await app.ask("log-patterns:read", { clusterId, periodMs: Date.now() - startedAtMs });
-        expect(report.sources.filter(({ problem, startMs }) => problem !== null || startMs === null)).toEqual([]);
-        const unknown = report.patterns
-          .filter(({ kind, severity }) => (kind === "other" ? (severity ?? "info") !== "info" : kind.endsWith("error")))
-          .map(({ example }) => example.join("\n"))
-          .filter((text) => !machinePattern.test(text));
-        expect(unknown).toEqual([]);
+        await expectNoTracesOn(lab, engine, login);
       },
     );
+}
+
+/** The cluster must be sound, and must have had no fault whose warnings could still arrive. */
+export async function expectNoTracesOn(lab, engine, login?) {
+  const app = openConsole(lab, login, true);
+  const [deps] = startInvestigations.mock.lastCall;
+  const { clusters } = await app.ask("discovery:start", {
+    discoveryId: "traces",
+    login: { host: lab.hosts[0].name },
+    ...(login && { service: { user: login.user, certFile: "", keyFile: "" } }),
+  });
+  // Discovery tries the logins that may work, so a server may log one that it has refused.
+  const startedAtMs = Date.now();
+  const { clusterId } = await app.keep(
+    clusters.find((one) => one.engine === engine),
+    engine,
+  );
+  await useEverything({ lab, login, app, deps, clusterId });
+
+  const report = await app.ask("log-patterns:read", { clusterId, periodMs: Date.now() - startedAtMs });
+  expect(report.sources.filter(({ problem, startMs }) => problem !== null || startMs === null)).toEqual([]);
+  const unknown = report.patterns
+    .filter(({ kind, severity }) => (kind === "other" ? (severity ?? "info") !== "info" : kind.endsWith("error")))
+    .map(({ example }) => example.join("\n"))
+    .filter((text) => !machinePattern.test(text));
+  expect(unknown).toEqual([]);
 }
 
 async function useEverything({ lab, login, app, deps, clusterId }) {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { listExceptions, startWriter, verifyData } from "../../../tools/lab/verification";
 import { startDedicatedCluster } from "../own-cluster";
-import { listOpenDrift, needsLab } from "./helpers";
+import { applyCorrections, listOpenDrift, needsLab } from "./helpers";
 
 const put = (key: string, value: string) => ({ request_put: { key: btoa(key), value: btoa(value) } });
 const commit = (success: readonly object[]): string =>
@@ -30,4 +30,8 @@ it("live: etcd / verify-data: a busy cluster is compared, and a damaged value is
   expect.soft(listExceptions(await verifyData(console, { isThrottled: true }))).toEqual(["keys e2 different 1"]);
   expect.soft(await listOpenDrift(console)).toEqual(["between-servers max-request-bytes"]);
   await stopWriter();
+
+  expect(await applyCorrections(lab, console, "", ["max-request-bytes"])).toEqual(["max-request-bytes"]);
+  await lab.run("e2", "systemctl restart etcd");
+  await expect.poll(() => listOpenDrift(console), { timeout: 60_000, interval: 1_000 }).toEqual([]);
 });

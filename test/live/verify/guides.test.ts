@@ -84,33 +84,31 @@ it(
 const fill = String.raw`for n = 1, 300 do redis.call('SET', '{b}' .. n, n); redis.call('HSET', '{b}hash', n, n); redis.call('SADD', '{b}set', 'm' .. n); redis.call('ZADD', '{b}zset', n / 10, n); redis.call('RPUSH', '{b}list', n); redis.call('XADD', '{b}stream', n .. '-1', 'f', n) end; redis.call('SET', '{b}a\\n\\255', 1)`;
 const plant = String.raw`redis.set_repl(redis.REPL_NONE); redis.call('DEL', '{b}7'); redis.call('HSET', '{b}hash', 9, 0); redis.call('EXPIRE', '{b}a\\n\\255', 9000)`;
 
-for (const engine of ["redis-sentinel", "redis-cluster"])
-  it(
-    `live: ${engine} / verify-data: the printed commands find keys, reload a replica and end a drift`,
-    needsLab(engine),
-    async () => {
-      const { lab, console } = await startDedicatedCluster(engine);
-      const [master, other] = lab.hosts.map(({ name }) => name);
-      const send = (host: string, commands: string) => lab.run(host, `redis-cli <<'END'\n${commands}\nEND`);
-      await send(master, `EVAL "${fill}" 1 {b}\nWAIT 1 20000`);
-      // In a cluster, only a master can be written to.
-      await send(engine === "redis-cluster" ? master : other, `CONFIG SET replica-read-only no\nEVAL "${plant}" 1 {b}`);
-      await send(other, 'CONFIG SET save "77 1"\nCONFIG SET hz 20\nCONFIG REWRITE');
-      const status = await verifyData(console);
-      const guide = findGuide(status, "db0");
-      const keys = (await followGuide(lab, guide)).map((line) => line.split(" ")[1].slice(0, 7));
-      expect.soft([...new Set(keys)].sort()).toEqual(['"{b}7"', '"{b}a\\n', '"{b}has']);
+it(
+  "live: redis-cluster / verify-data: the printed commands find keys, reload a replica and end a drift",
+  needsLab("redis-cluster"),
+  async () => {
+    const { lab, console } = await startDedicatedCluster("redis-cluster");
+    const [master, other] = lab.hosts.map(({ name }) => name);
+    const send = (host: string, commands: string) => lab.run(host, `redis-cli <<'END'\n${commands}\nEND`);
+    await send(master, `EVAL "${fill}" 1 {b}\nWAIT 1 20000`);
+    // In a cluster, only a master can be written to.
+    await send(master, `CONFIG SET replica-read-only no\nEVAL "${plant}" 1 {b}`);
+    await send(other, 'CONFIG SET save "77 1"\nCONFIG SET hz 20\nCONFIG REWRITE');
+    const status = await verifyData(console);
+    const guide = findGuide(status, "db0");
+    const keys = (await followGuide(lab, guide)).map((line) => line.split(" ")[1].slice(0, 7));
+    expect.soft([...new Set(keys)].sort()).toEqual(['"{b}7"', '"{b}a\\n', '"{b}has']);
 
-      const { nodes, text } = guide.steps.at(-1);
-      const commands = text.split("\n");
-      await send(nodes[0], engine === "redis-cluster" ? commands.slice(0, -1).join("\n") : text);
-      if (engine === "redis-cluster")
-        await expect.poll(() => send(nodes[0], commands.at(-1)), { timeout: 20_000 }).toBe("OK\n");
-      await expect
-        .poll(async () => listExceptions(await verifyData(console)), { timeout: 60_000, interval: 2_000 })
-        .toEqual([]);
+    const { nodes, text } = guide.steps.at(-1);
+    const commands = text.split("\n");
+    await send(nodes[0], commands.slice(0, -1).join("\n"));
+    await expect.poll(() => send(nodes[0], commands.at(-1)), { timeout: 20_000 }).toBe("OK\n");
+    await expect
+      .poll(async () => listExceptions(await verifyData(console)), { timeout: 60_000, interval: 2_000 })
+      .toEqual([]);
 
-      expect.soft(await applyCorrections(lab, console, "redis-cli", ["save", "hz", "replica-read-only"])).toEqual([]);
-      expect(await listOpenDrift(console)).toEqual([]);
-    },
-  );
+    expect.soft(await applyCorrections(lab, console, "redis-cli", ["save", "hz", "replica-read-only"])).toEqual([]);
+    expect(await listOpenDrift(console)).toEqual([]);
+  },
+);

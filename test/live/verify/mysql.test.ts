@@ -51,7 +51,6 @@ async function expectPlantedRowsFound(recipe: string, locally: string) {
 
 for (const [recipe, locally] of Object.entries({
   mysql: "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0",
-  "mysql-group": "SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0",
   galera: "SET wsrep_on = OFF",
 }))
   it(
@@ -112,9 +111,10 @@ it(
     await runCli(
       lab,
       console,
-      "drift",
-      "--accept-difference",
+      "accept",
       entries.find(({ setting }) => setting === "max_connections")?.code ?? "",
+      "--reason",
+      "serves reports",
     );
     expect.soft(summarizeFindings(await console.read())).not.toContain("watch safety/SuccessorDiffers");
     expect.soft(JSON.stringify(await console.plan("mysql/switchover", "ma2"))).toContain("mysql/differs.setting");

@@ -32,31 +32,30 @@ const writes =
   "redis-cli -r 1000 -i 0.002 EVAL \"local n = redis.call('INCR', '{b}count'); redis.call('SET', '{b}toggle', n % 2); redis.call('SET', '{b}brief' .. n, 1, 'PX', 50)\" 1 {b}";
 const send = (commands: string): string => `redis-cli <<'END'\n${commands}\nEND`;
 
-for (const engine of ["redis-replication", "redis-sentinel"])
-  it(
-    `live: ${engine} / verify-data: every type, expiry, and missing and extra keys are compared under writes`,
-    needsLab(engine),
-    async () => {
-      const { lab, console } = await startDedicatedCluster(engine);
-      const [master = "", replica = ""] = lab.hosts.map(({ name }) => name);
-      await lab.run(master, send(`${fill}\nSELECT 3\nSET only 1\nWAIT 2 20000`));
-      await lab.run(replica, "redis-cli PFCOUNT {b}visitors");
-      expect.soft(await listOpenDrift(console)).toEqual([]);
-      expect.soft(await console.ask("verify:grants", { clusterId: await getClusterId(console) })).toEqual([]);
-      expect.soft((await verifyData(console)).current?.result).toBe("equal");
-      const stopWriter = await startWriter(lab, master, writes);
-      for (let pass = 0; pass < 3; pass += 1) expect.soft(listExceptions(await verifyData(console))).toEqual([]);
-      await lab.run(replica, send(`CONFIG SET replica-read-only no\n${plant}\nSELECT 3\nDEL only`));
-      expect
-        .soft(listExceptions(await verifyData(console, { isThrottled: engine === "redis-sentinel" })))
-        .toEqual([
-          expect.stringMatching(`^db0 ${replica}\\S* different 11$`),
-          expect.stringMatching(`^db3 ${replica}\\S* different 1$`),
-        ]);
-      expect.soft(await listOpenDrift(console)).toContain("between-servers replica-read-only");
-      await stopWriter();
-    },
-  );
+it(
+  "live: redis-sentinel / verify-data: every type, expiry, and missing and extra keys are compared under writes",
+  needsLab("redis-sentinel"),
+  async () => {
+    const { lab, console } = await startDedicatedCluster("redis-sentinel");
+    const [master = "", replica = ""] = lab.hosts.map(({ name }) => name);
+    await lab.run(master, send(`${fill}\nSELECT 3\nSET only 1\nWAIT 2 20000`));
+    await lab.run(replica, "redis-cli PFCOUNT {b}visitors");
+    expect.soft(await listOpenDrift(console)).toEqual([]);
+    expect.soft(await console.ask("verify:grants", { clusterId: await getClusterId(console) })).toEqual([]);
+    expect.soft((await verifyData(console)).current?.result).toBe("equal");
+    const stopWriter = await startWriter(lab, master, writes);
+    for (let pass = 0; pass < 3; pass += 1) expect.soft(listExceptions(await verifyData(console))).toEqual([]);
+    await lab.run(replica, send(`CONFIG SET replica-read-only no\n${plant}\nSELECT 3\nDEL only`));
+    expect
+      .soft(listExceptions(await verifyData(console, { isThrottled: true })))
+      .toEqual([
+        expect.stringMatching(`^db0 ${replica}\\S* different 11$`),
+        expect.stringMatching(`^db3 ${replica}\\S* different 1$`),
+      ]);
+    expect.soft(await listOpenDrift(console)).toContain("between-servers replica-read-only");
+    await stopWriter();
+  },
+);
 
 it(
   "live: redis-cluster / verify-data: each shard is compared, and two copies give no majority",

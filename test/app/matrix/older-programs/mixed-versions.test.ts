@@ -1,0 +1,51 @@
+// This build and the last release, one as the client of the other's `watch`. It needs the repository's history.
+import { execFile } from "node:child_process";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { builtCli } from "../../../../tools/bench/built-cli";
+import { discoverCluster, startBuiltWatch } from "../../../../tools/bench/built-watch";
+import { ensureEarlierBuild } from "../../../../tools/bench/earlier-build";
+import { describeMissingPrerequisite, startEmbeddedCluster } from "../../../../tools/lab/embedded/embedded-cluster";
+
+const release = "714a9ba6c";
+
+describe.skipIf(describeMissingPrerequisite() !== null)("a client and a watch of different versions", () => {
+  let lab, cluster, releasedCli;
+  beforeAll(async () => {
+    releasedCli = ensureEarlierBuild(release).cliPath;
+    lab = await startEmbeddedCluster();
+    cluster = { ...(await discoverCluster(lab.sshConfigPath, "keel-1", "postgresql")), name: "orders" };
+  });
+  afterAll(() => lab?.stop());
+
+  async function runBesideWatch(watchCli, clientCli, listCommands) {
+    const watch = await startBuiltWatch("test", lab.sshConfigPath, [cluster], watchCli);
+    const run = (line) =>
+      new Promise((done) => {
+        const args = [clientCli, ...line.split(" "), "--data", watch.directory, "--ssh-config", lab.sshConfigPath];
+        execFile(process.execPath, args, (error, out, err) => done({ code: error?.code ?? 0, text: out + err }));
+      });
+    try {
+      return await Promise.all(listCommands(`--server localhost${watch.directory}`).map(run));
+    } finally {
+      await watch.stop();
+    }
+  }
+
+  it("a newer command asks for the upgrade of watch, and polls the hosts directly where it can", async () => {
+    const [attached, recovery, status] = await runBesideWatch(releasedCli, builtCli, (server) => [
+      `status ${server}`,
+      "switchover orders keel-2 --yes",
+      "status orders",
+    ]);
+    const refusal = { code: 3, text: expect.stringMatching(/is version 0\.3\.0 .*Upgrade it there/s) };
+    expect([attached, recovery]).toEqual([refusal, refusal]);
+    expect((await lab.primary())?.name).toBe("keel-1");
+    expect(status.text).toMatch(/^orders +postgresql/m);
+  });
+
+  it("an older client gets a message to upgrade", async () => {
+    expect(await runBesideWatch(builtCli, releasedCli, (server) => [`status ${server}`])).toEqual([
+      { code: 3, text: expect.stringMatching(/Upgrade it on this computer/) },
+    ]);
+  });
+});
