@@ -22,32 +22,34 @@ import type { ClusterStatusHistoryStore } from "./store/assessments";
 import type { AuditLog } from "./store/audit-log";
 import type { CorruptFileTracker } from "./store/corruption-log";
 import type { DebugLog } from "./store/debug-log";
-import type { JsonDocument, JsonDocumentOptions } from "./store/durable-file";
+import type { StateStore, StoredDocument } from "./store/state";
 import type { EventHistoryStore } from "./store/events";
+import type { IncidentActivityStore } from "./store/incident-activity";
 import type { JobRunStore } from "./store/job-runs";
 import type { LogMemoryStore } from "./store/log-memory";
 import type { MetricHistoryStore } from "./store/metrics";
 
 export type EventPublisher = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 
-export type CorruptionHandling = Omit<JsonDocumentOptions<never>, "fallback">;
-
-/** The stores that several features use. A store that only one feature uses is opened in that feature's folder. */
+/** The stores that several features use. A feature opens its own records in `state`. */
 export interface Stores {
-  readonly inventory: JsonDocument<Cluster[]>;
-  readonly preferences: JsonDocument<Preferences>;
+  readonly state: StateStore;
+  readonly corruptFiles: CorruptFileTracker;
+  readonly inventory: StoredDocument<Cluster[]>;
+  readonly preferences: StoredDocument<Preferences>;
   readonly debugLog: DebugLog;
   readonly history: MetricHistoryStore;
   readonly past: EventHistoryStore;
   readonly statusHistory: ClusterStatusHistoryStore;
   readonly activity: ActivityStore;
+  readonly incidentActivity: IncidentActivityStore;
   readonly logMemory: LogMemoryStore;
   readonly jobRuns: JobRunStore;
-  readonly hosts: JsonDocument<ImportedHost[]>;
-  readonly reported: JsonDocument<ReportComparisonBaseline[]>;
-  readonly incidents: JsonDocument<IncidentRecord[]>;
-  readonly mutes: JsonDocument<Mute[]>;
-  readonly maintenance: JsonDocument<Maintenance[]>;
+  readonly hosts: StoredDocument<ImportedHost[]>;
+  readonly reported: StoredDocument<ReportComparisonBaseline[]>;
+  readonly incidents: StoredDocument<IncidentRecord[]>;
+  readonly mutes: StoredDocument<Mute[]>;
+  readonly maintenance: StoredDocument<Maintenance[]>;
 }
 
 /** What exists before the first connection: the start-up options, the clock and the data directory. */
@@ -57,8 +59,6 @@ export interface LocalServices extends Stores {
   /** The name of the local account, which the audit logs record. */
   readonly operator: string;
   readonly announce: EventPublisher;
-  readonly corruptFiles: CorruptFileTracker;
-  readonly corruptionHandling: CorruptionHandling;
   readonly getDataPath: (file: string) => string;
   readonly findDataBlocker: () => "newer" | "fallback" | null;
   /** Looks up a saved cluster by ID. Returns null if there is none. */

@@ -26,7 +26,7 @@ function onlyStartsServer(plan: Plan, { members, recoveries }: ClusterState): bo
   const isStart = hasRecoveryTrait(plan, "start") || offer?.byItself?.kind === "start";
   const isStopped = members.some((one) => one.member === plan.target && hasRoleTrait(one, "stopped"));
   const interrupts = plan.consequences?.length !== 0 || plan.effects?.some(({ kind }) => kind === "interruption");
-  return isStart && isStopped && !interrupts && plan.undoes === null && !plan.command;
+  return isStart && isStopped && !interrupts && plan.undoes === null;
 }
 
 function listRiskStatements({ risk, effects = [], deferredFences = [] }: Plan): readonly Message[] {

@@ -2,8 +2,8 @@
 import type { PlanStep, RunRecord } from "../model/recovery";
 import { isHarmless } from "./traits";
 
-export function isCustomCommand(step: Pick<PlanStep, "title"> | undefined): boolean {
-  return step?.title.code === "recovery/step.command" || step?.title.code === "recovery/step.reboot";
+export function isCustomCommand(step: Pick<PlanStep, "task" | "reboots"> | undefined): boolean {
+  return step?.task?.kind === "command" || step?.reboots === true;
 }
 
 /** Returns the host on which the run's custom command or reboot may still be running, or null. */

@@ -1,6 +1,6 @@
 // Commands that an administrator wrote. They can hold a password in any form, so they are secret as a whole.
 import type { Cluster } from "../model/inventory";
-import type { Plan, PlanStep, RunRecord } from "../model/recovery";
+import type { PlanStep, RunRecord } from "../model/recovery";
 
 export const removedMarker = "[removed]";
 
@@ -22,13 +22,11 @@ export function listSavedCommands({ members }: Pick<Cluster, "members">): readon
 
 /** Lists the custom commands that a request for a plan, or the plan itself, carries. */
 export function listRequestedCommands({
-  command,
   options,
 }: {
-  readonly command?: string | null | undefined;
-  readonly options?: Plan["options"];
+  readonly options?: Readonly<Record<string, unknown>> | undefined;
 }): readonly string[] {
-  return [...(command ? [command] : []), ...selectCommands(options)];
+  return selectCommands(options);
 }
 
 /** A rollback or a continuation takes its commands from the journal, and the settings may have changed since. */
@@ -62,7 +60,8 @@ export function createCustomScriptTest(commands: readonly string[]): (script: st
 /** Returns a test of whether a step, its rollback or its emergency stop runs one of these commands. */
 export function createCustomStepTest(commands: readonly string[]): (step: PlanStep) => boolean {
   const containsCommand = createCustomScriptTest(commands);
-  return (step) => step.title.code === "recovery/step.command" || listStepCommands(step).some(containsCommand);
+  return (step) =>
+    (step.task?.kind === "command" && step.reboots !== true) || listStepCommands(step).some(containsCommand);
 }
 
 /** Removes every text that quotes one of these commands with its arguments, such as a sudo rule or a log line. */

@@ -50,8 +50,7 @@ export function assessRunLoss(run: RunRecord, measured: readonly LossComparison[
     .filter(({ member }) => effects.some(({ unsentBy }) => unsentBy === member))
     .filter(({ member }) => !comparisons.some((one) => one.member === member))
     .map(({ member }) => createMessage("recovery/loss.awaits-host", { member }));
-  // Runs from before `traits` may predate `effects` too, so their silence proves nothing.
-  const isUnstated = (run.risk === "R3" || run.traits === undefined) && !effects.some(concernsData);
+  const isUnstated = (run.risk === "R3" || run.areEffectsUnknown === true) && !effects.some(concernsData);
   if (isUnstated && hasTakenEffect(run) && loss.results.length === 0) return doubt(loss);
   return { ...loss, doubts: [...loss.doubts, ...awaited] };
 }

@@ -43,7 +43,7 @@ export function reviewDowntime(history: Pick<EventHistory, "episodes">, runs: re
   const confirmed = listConfirmedOutages(history, runs);
   const inferred = markCritical(markAwaitedLosses(history.episodes), confirmed);
   const withOutages = applyMeasurements(history.episodes, inferred, runs);
-  const stopped = listStoppedIntervals(history, runs);
+  const stopped = listStoppedIntervals(history);
   const unplanned = stopped.filter((one) => wasDownBefore(withOutages, one));
   const stops = stopped.filter((one) => !unplanned.includes(one));
   const isWithinStop = ({ told, fromMs, untilMs }: EventActivePeriod): boolean =>
@@ -112,26 +112,10 @@ function listConfirmedOutages(
   });
 }
 
-/** Earlier versions recorded a stopped cluster as critical, from some time during the stop's run. */
-function listStoppedIntervals(
-  { episodes }: Pick<EventHistory, "episodes">,
-  runs: readonly RunRecord[],
-): readonly StoppedInterval[] {
-  const recorded = episodes.flatMap(({ told, ...interval }) =>
+function listStoppedIntervals({ episodes }: Pick<EventHistory, "episodes">): readonly StoppedInterval[] {
+  return episodes.flatMap(({ told, ...interval }) =>
     told.kind === "finding" && told.finding.code === plannedStopCode ? [{ ...interval, finding: told.finding }] : [],
   );
-  const stopRuns = runs.filter((run) => hasRecoveryTrait(run, "cluster-stop") && run.state === "done");
-  return recorded.map((stop) => {
-    const run = stopRuns.find(({ approvedAt }) => approvedAt === stop.finding.facts["at"]);
-    const isPart = (one: EventActivePeriod): boolean =>
-      run !== undefined &&
-      isCritical(one) &&
-      intervalsOverlap(one, stop) &&
-      one.fromMs >= run.approvedAt &&
-      one.fromMs <= Math.min(stop.fromMs, (run.endedAt ?? run.approvedAt) + pollDelayMs);
-    const [whole = stop] = uniteIntervals([stop, ...episodes.filter(isPart)]);
-    return { ...whole, finding: stop.finding };
-  });
 }
 
 /** Stopping a cluster that is down does not end its outage. */

@@ -1,6 +1,6 @@
 // Reads the rehearsals, switchovers and failovers from the journal's runs.
 import { createMessage } from "../i18n/message";
-import type { Handover, Interruption, LeaderChange, LeaderChangeOutcome } from "../model/leader-change";
+import type { Interruption, LeaderChange, LeaderChangeOutcome } from "../model/leader-change";
 import type { RunRecord } from "../model/recovery";
 import { findSuccessCaveat } from "./run-caveat";
 import { hasRecoveryTrait, isLeaderChange } from "./traits";
@@ -27,7 +27,7 @@ export function findRehearsal(runs: readonly RunRecord[], rehearsalId: string): 
 
 function describeChange(changeId: string, first: RunRecord, later: readonly RunRecord[]): LeaderChange {
   const runs = [first, ...later];
-  const { from, to } = first.handover ?? inferHandover(first);
+  const { from = null, to = null } = first.handover ?? {};
   return {
     changeId,
     kind: classify(first),
@@ -65,12 +65,4 @@ function getRunOutcome(run: RunRecord): LeaderChangeOutcome {
 function getInterruption({ handover, rehearsal }: RunRecord): Interruption {
   const reason = rehearsal === undefined ? "recovery/interruption.no-rehearsal" : "recovery/interruption.unfinished";
   return handover?.interruption ?? { state: "not-measured", reason: createMessage(reason) };
-}
-
-/** Earlier releases recorded no handover. Their runs name the members only in effects and steps, if at all. */
-function inferHandover({ effects = [], steps, target, ...run }: RunRecord): Handover {
-  const from = effects.find(({ unsentBy }) => unsentBy !== undefined)?.unsentBy ?? null;
-  const promoted = steps.findLast(({ promotes }) => promotes !== undefined)?.promotes;
-  // The target of any other leader change may be the leader that gives way.
-  return { from, to: promoted ?? (hasRecoveryTrait(run, "needs-redirect") ? target : null) };
 }

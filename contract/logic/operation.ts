@@ -34,14 +34,9 @@ export function isPartOfWork(finding: Finding, operations: readonly Operation[])
   return operations.some((one) => isActive(one) && one.parts.some(({ name }) => name === finding.facts["node"]));
 }
 
-/** An earlier release stored no operation in a rolling run, which then stands for itself. */
-export function getOperationId({ operationId, runId }: RunRecord): string {
-  return operationId ?? runId;
-}
-
 /** Returns the run from which a rolling restart goes on. */
 export function findLastRun(runs: readonly RunRecord[], operationId: string): RunRecord | undefined {
-  const own = runs.filter((run) => getOperationId(run) === operationId && run.state !== "refused");
+  const own = runs.filter((run) => run.operationId === operationId && run.state !== "refused");
   return own.toSorted((one, other) => one.approvedAt - other.approvedAt).at(-1);
 }
 

@@ -40,7 +40,7 @@ export function listClusterOutages(
     ["probable", probable],
     ["partial", listDowntimeEpisodes({ episodes })],
   ] as const;
-  const outages = listIncidents(history, runs, probable).filter((one) => !isPlannedOutage(history, one));
+  const outages = listIncidents(history, runs, probable).filter((one) => !isPlannedOutage(one));
   return outages.map((outage, at) => {
     const [severity = "takeover"] = kinds.find(([, some]) => some.some((one) => intervalsOverlap(one, outage))) ?? [];
     const aftermathUntilMs = Math.min(

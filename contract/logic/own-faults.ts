@@ -1,6 +1,6 @@
 // Faults that weaken Evenkeel itself, as opposed to the findings about a cluster.
 import { type Message, createMessage } from "../i18n/message";
-import type { CorruptFile } from "../model/corrupt-file";
+import type { CorruptFile, OwnFaultKind } from "../model/corrupt-file";
 
 /** An ongoing fault ends with its cause. The others are events, which last until someone acknowledges them. */
 const faultKinds = {
@@ -17,7 +17,6 @@ const faultKinds = {
   "channel-failing": { level: "degraded", isOngoing: true },
   "code-replaced": { level: "degraded", isOngoing: true },
 } as const;
-export type OwnFaultKind = keyof typeof faultKinds;
 
 export interface OwnFault {
   readonly kind: OwnFaultKind;
@@ -29,14 +28,7 @@ export interface OwnFault {
   readonly sentence: Message;
 }
 
-function isKnownKind(kind: string | undefined): kind is OwnFaultKind {
-  return kind !== undefined && Object.hasOwn(faultKinds, kind);
-}
-
-/** A notice may come from another release, which gives no kind or an unknown one. */
-export function describeOwnFault({ kind: given, file, sentence, isNewer }: CorruptFile): OwnFault {
-  const fallback = isNewer ? "newer" : "file-damaged";
-  const kind = isKnownKind(given) ? given : fallback;
+export function describeOwnFault({ kind, file, sentence }: CorruptFile): OwnFault {
   const title = createMessage(`store/fault.${kind}`, { subject: file });
   return { kind, ...faultKinds[kind], subject: file, title, sentence };
 }
@@ -59,8 +51,6 @@ export function listHiddenKinds(kind: OwnFaultKind): readonly OwnFaultKind[] {
 export function describeNoIncidents(problems: readonly Message[], notices: readonly CorruptFile[]): Message {
   const isUnsaved = notices
     .map(describeOwnFault)
-    .some(({ kind, subject }) =>
-      kind === "history-unwritable" ? subject === "past.sqlite" : listHiddenKinds(kind).includes("history-unwritable"),
-    );
+    .some(({ kind }) => [kind, ...listHiddenKinds(kind)].includes("history-unwritable"));
   return createMessage(isUnsaved || problems.length > 0 ? "incident/none-known" : "incident/none");
 }

@@ -13,10 +13,6 @@ export function computeApprovalMs({ lastStartAt, outForMs }: PatchWork, approved
   return Math.max(defaultApprovalMs, plannedMs + lastWaveMs);
 }
 
-export function getApprovalEnd({ approvedAt, approvalMs = defaultApprovalMs }: PatchRun): number {
-  return approvedAt + approvalMs;
-}
-
 /** A step that may lose data is never part of a patch. What a command does is not known, so it cannot be undone. */
 export function listPatchFacts({ waves, outages, work }: PatchPlan): readonly PlanFact[] {
   const moves = waves.some((wave) => wave.moves.length > 0);
@@ -40,7 +36,10 @@ export function listPatchFacts({ waves, outages, work }: PatchPlan): readonly Pl
 }
 
 /** Finds the unfinished work that took this host out of service. `runs` has the oldest first. */
-export function findTakeOut<R extends PatchRun>(runs: readonly R[], node: string): R | undefined {
+export function findTakeOut<R extends Pick<PatchRun, "work" | "hosts" | "state">>(
+  runs: readonly R[],
+  node: string,
+): R | undefined {
   return runs.findLast(
     (run) => run.work.outForMs !== null && run.hosts[0]?.node === node && (isActive(run) || isUnfinished(run)),
   );
@@ -57,7 +56,13 @@ export function describePatchPlan({ waves, work }: Pick<PatchPlan, "waves" | "wo
   return createMessage("patch/plan", { kind, count: nodes.length, waveCount: waves.length });
 }
 
-export function describePatchRun({ state, hosts, leftOut, work, endedBy }: PatchRun): Message {
+export function describePatchRun({
+  state,
+  hosts,
+  leftOut,
+  work,
+  endedBy,
+}: Omit<PatchRun, "patchId" | "approvalMs">): Message {
   const node = hosts[0]?.node ?? "";
   if (endedBy === "start") return createMessage("patch/take-out-over", { node });
   const doneCount = hosts.filter((one) => one.state === "done").length;

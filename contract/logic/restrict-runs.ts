@@ -41,7 +41,7 @@ function hideStepCommands(step: PlanStep): PlanStep {
   const storedRules = { ...operationRules, effect: () => null };
   return applyRules(step, {
     ...operationRules,
-    ...keep("changes", "takesBack", "withinMs", "turnOf", "reboots", "independentPart", "isTemporary"),
+    ...keep("changes", "takesBack", "withinMs", "turnOf", "reboots", "task", "independentPart", "isTemporary"),
     undo: (undo) =>
       undo.kind === "by" ? applyRules(undo, { ...storedRules, ...keep("kind", "atOnce", "endedBy") }) : undo,
     wrongRole: ({ when, stop }) => ({ when, stop: applyRules(stop, storedRules) }),
@@ -90,11 +90,22 @@ export function restrictRun(run: RunRecord, { hidesAll = false, savedCommands }:
   const custom = run.steps.filter(({ isCustom, step }) => isCustom ?? guessCustom(step));
   const hidesManualCommands = hidesAll || custom.some(({ step }) => step.undo.kind === "by");
   return applyRules(run, {
-    ...keep("runId", "clusterId", "clusterName", "action", "traits", "target", "risk", "effects", "comparisons"),
+    ...keep(
+      "runId",
+      "clusterId",
+      "clusterName",
+      "action",
+      "traits",
+      "target",
+      "risk",
+      "effects",
+      "areEffectsUnknown",
+      "comparisons",
+    ),
     ...keep("state", "fingerprint", "operator", "reason", "isAutomatic", "approvedAt", "endedAt", "lease", "leaseId"),
     ...keep("origin", "goal", "deferredFences", "fencesFor", "acts", "wayBackEndedBy", "undoObstacle"),
     ...keep("needsAcknowledgement", "acknowledgement", "handover", "operationId", "rehearsal", "clientWarning"),
-    ...keep("gaveWay", "isAbandoned", "isRepaid"),
+    gaveWay: "keep",
     rolling: hideRollingCommand,
     steps: (steps) =>
       steps.map((one) => (hidesAll || custom.includes(one) ? hideRunStep(one, custom.includes(one)) : one)),
@@ -127,7 +138,6 @@ export function restrictPlan(plan: Plan, commands: readonly string[]): Plan {
       "effects",
     ),
     ...keep("comparisons", "confirmation", "fingerprint", "madeAt", "expiresAt"),
-    command: hideText,
     options: (options) =>
       Object.fromEntries(Object.entries(options).map(([name, value]) => [name, hideCommandValue(name, value)])),
     rolling: hideRollingCommand,

@@ -1,4 +1,4 @@
-import type { RunRecord } from "../model/recovery";
+import type { Plan, RunRecord } from "../model/recovery";
 
 /** The progress of a rolling operation, including the earlier runs that it resumed. */
 export interface RollingOperationProgress {
@@ -19,4 +19,10 @@ export function getRollingProgress({ rolling, steps, endedAt }: RunRecord): Roll
   const left = listStepMembers(steps.filter(({ state }) => state !== "kept" && state !== "already"));
   const done = [...rolling.leftOut, ...listStepMembers(steps).filter((member) => !left.includes(member))];
   return done.length === 0 || left.length === 0 ? null : { done, left };
+}
+
+/** Lists the servers that a restart would stop and start again. Any other plan has none. */
+export function listRestartedMembers({ action, target, steps }: Plan): readonly string[] {
+  const stops = action.includes("restart") ? steps.filter(({ takesBack }) => takesBack) : [];
+  return [...new Set(stops.map(({ turnOf }) => turnOf ?? target))];
 }

@@ -1,6 +1,5 @@
-import { getShownLevel, isSymptom, listRootCauseFindings } from "./findings";
+import { getShownLevel, isSymptom } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
-import { wasRunSideEffect } from "./earlier-history";
 import { compareSeverity } from "./level";
 import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
@@ -87,11 +86,6 @@ function readVerdict({
   return { wasSymptom: isSymptom(finding) || heldBy === "aftermath", wasExplainedByRun: heldBy === "run" };
 }
 
-/** Returns true for an intermediate state of a recovery. */
-export function isRunSideEffect(span: JudgedSpan, runs: readonly RunRecord[]): boolean {
-  return span.finding.causedBy === undefined ? wasRunSideEffect(span, runs) : span.wasExplainedByRun;
-}
-
 function mergeSpans(one: JudgedSpan, next: JudgedSpan): JudgedSpan {
   const isWorse = compareSeverity(getShownLevel(next.finding), getShownLevel(one.finding)) < 0;
   const isByRun = ({ wasExplainedByRun }: JudgedSpan): boolean => wasExplainedByRun;
@@ -116,11 +110,8 @@ export function buildEventTimeline(
   history: Pick<EventHistory, "episodes">,
   runs: readonly RunRecord[],
 ): readonly TimelineEvent[] {
-  const spans = listFindingSpans(history);
-  const cyclicRootCodes = findCyclicRootCodes(spans);
-  const found = spans
-    .filter((span) => !isRunSideEffect(span, runs))
-    .filter(({ finding, wasSymptom }) => !wasSymptom || cyclicRootCodes.has(finding.code))
+  const found = listFindingSpans(history)
+    .filter(({ wasSymptom, wasExplainedByRun }) => !wasSymptom && !wasExplainedByRun)
     .filter(
       ({ finding, fromMs, untilMs }) => getShownLevel(finding) !== "unknown" || untilMs - fromMs >= minUnconfirmedMs,
     )
@@ -158,20 +149,6 @@ function listLoggedProblems(history: Pick<EventHistory, "episodes">): readonly M
     lastAt.set(code, fromMs);
     return isNew && level !== "ok";
   });
-}
-
-/**
- * If an earlier version stored findings that cause each other in a cycle, picks one of their codes as the root cause. The timeline shows only root
- * causes, so it would otherwise omit the whole cycle. Only one finding per code is examined, because there may be
- * thousands.
- */
-function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<string> {
-  const kinds = new Map<string, Finding>();
-  for (const { finding } of spans.filter((one) => one.finding.causedBy === undefined))
-    if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
-  return new Set(
-    listRootCauseFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])),
-  );
 }
 
 /**

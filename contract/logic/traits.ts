@@ -1,4 +1,4 @@
-// Reads what the engines declared. Data that was stored without traits is read through `stored-names.ts`.
+// Reads what the engines declared.
 import type { Assessment } from "../model/assessment";
 import type { Finding, FindingKind, MemberHealthAndMetrics } from "../model/health";
 import type { RecoveryActionAvailability } from "../model/recovery";
@@ -11,28 +11,22 @@ import {
   type Trait,
   type TraitTable,
 } from "../model/traits";
-import { inferStoredKind, isStoredWithTrait } from "./stored-names";
 
 /** For the code of a metric, table, column, compared value or tolerance. `table` is an assessment's `traits`. */
 export function hasTrait(table: TraitTable | undefined, code: string, trait: Trait): boolean {
-  if (table === undefined) return isStoredWithTrait(code, trait);
-  return Object.hasOwn(table, code) && table[code]?.includes(trait) === true;
+  return table !== undefined && Object.hasOwn(table, code) && table[code]?.includes(trait) === true;
 }
 
 export function listEngineTabs({ traits = {} }: Pick<Assessment, "traits">): EngineTab[] {
   return engineTabs.filter((tab) => Object.values(traits).some((own) => own.includes(tab)));
 }
 
-function carriesTrait(traits: readonly string[] | undefined, code: string, trait: Trait): boolean {
-  return traits?.includes(trait) ?? isStoredWithTrait(code, trait);
+export function getFindingKind({ kind = "other" }: Pick<Finding, "kind">): FindingKind {
+  return kind;
 }
 
-export function getFindingKind({ kind, code }: Pick<Finding, "kind" | "code">): FindingKind {
-  return kind ?? inferStoredKind(code);
-}
-
-export function hasFindingTrait({ code, traits }: Pick<Finding, "code" | "traits">, trait: FindingTrait): boolean {
-  return carriesTrait(traits, code, trait);
+export function hasFindingTrait({ traits = [] }: Pick<Finding, "traits">, trait: FindingTrait): boolean {
+  return traits.includes(trait);
 }
 
 /** For a member, or for a role in the event history. A role that could not be read has no traits. */
@@ -43,9 +37,8 @@ export function hasRoleTrait(
   },
   trait: RoleTrait,
 ): boolean {
-  const { role, roleTraits } = holder;
-  if (typeof role === "string") return carriesTrait(roleTraits, role, trait);
-  return role.state === "known" && carriesTrait(roleTraits, String(role.value), trait);
+  const { role, roleTraits = [] } = holder;
+  return (typeof role === "string" || role.state === "known") && roleTraits.includes(trait);
 }
 
 /** An offer or a run. */
@@ -55,8 +48,8 @@ interface Recovery {
 }
 
 /** Returns true if the recovery has any of the traits. */
-export function hasRecoveryTrait({ action, traits }: Recovery, ...wanted: readonly RecoveryTrait[]): boolean {
-  return wanted.some((trait) => carriesTrait(traits, action, trait));
+export function hasRecoveryTrait({ traits = [] }: Recovery, ...wanted: readonly RecoveryTrait[]): boolean {
+  return wanted.some((trait) => traits.includes(trait));
 }
 
 /** Such a run changes no server's role, process or data. However it goes, no recovery waits for it. */

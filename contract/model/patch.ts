@@ -110,8 +110,8 @@ export const patchRunSchema = z.object({
   operator: z.string(),
   reason: z.string(),
   approvedAt: z.number(),
-  /** How long the approval lasts. Absent in patches of earlier releases, which have the default. */
-  approvalMs: z.number().optional(),
+  /** How long the approval lasts. */
+  approvalMs: z.number(),
   updatedAt: z.number(),
   waves: z.array(waveSchema),
   hosts: z.array(hostProgressSchema),

@@ -76,6 +76,18 @@ export const recoveryActionAvailabilitySchema = z.object({
 });
 export type RecoveryActionAvailability = z.infer<typeof recoveryActionAvailabilitySchema>;
 
+/** What a step is for, where later work must find it in the journal. Its title is only for people. */
+const stepTaskSchema = z.discriminatedUnion("kind", [
+  /** Runs an administrator's own command on the host. */
+  z.object({ kind: z.literal("command") }),
+  z.object({ kind: z.literal("set-aside"), member: z.string() }),
+  /** Puts restored data in place. No stopped server reports its version. */
+  z.object({ kind: z.literal("install"), version: z.string() }),
+  /** Stops a job with a savepoint. */
+  z.object({ kind: z.literal("save-job"), job: z.string() }),
+]);
+export type StepTask = z.infer<typeof stepTaskSchema>;
+
 const operationShape = {
   title: messageSchema,
   node: z.string(),
@@ -83,7 +95,7 @@ const operationShape = {
   reachedAs: z.string(),
   /**
    * True if `reachedAs` is the route of an SSH connection that was open during planning, and false if the route was
-   * only derived from the SSH configuration. Null in runs recorded by older versions.
+   * only derived from the SSH configuration. Null if the run does not say.
    */
   isConnected: z.boolean().nullable().default(null),
   /** The account under which the command runs on the host. */
@@ -94,7 +106,7 @@ const operationShape = {
   essence: z.string().optional(),
   /**
    * True if the remote host keeps a record of running the command, so that the outcome can be checked later. False for
-   * calls to a database service, and in runs recorded by older versions.
+   * calls to a database service.
    */
   isRemembered: z.boolean().default(false),
   deadlineMs: z.number(),
@@ -168,6 +180,7 @@ export const planStepSchema = z.object({
   turnOf: z.string().optional(),
   /** Set if the step reboots its host. The step finishes when the host is back. */
   reboots: z.literal(true).optional(),
+  task: stepTaskSchema.optional(),
   /** Names a part of the plan that the run continues without if one of its steps fails. */
   independentPart: z.string().optional(),
   /** For a start: `stop` is sent at once if any condition in `when` holds. */
@@ -191,7 +204,7 @@ export type PlanConfirmationMethod = z.infer<typeof confirmationSchema>;
 const rollingStateSchema = z.object({
   /** The servers to skip when a rolling operation is resumed, because earlier runs already processed them. */
   leftOut: z.array(z.string()),
-  /** The operator-supplied command; empty if there is none. */
+  /** The command that a journalled run sent between each stop and start. New runs have none, because a patch does that. */
   command: z.string(),
 });
 
@@ -227,11 +240,6 @@ export const planSchema = z.object({
   risk: riskSchema,
   /** The ID of the run that this plan rolls back; null if the plan is not a rollback. */
   undoes: z.string().nullable(),
-  /**
-   * An operator-supplied command that runs while each server is stopped. Empty if none was given; null if the recovery
-   * does not support one.
-   */
-  command: z.string().nullable().default(null),
   /** The option values that the plan was requested with. */
   options: recoveryOptionValuesSchema.optional(),
   rolling: rollingStateSchema.optional(),
@@ -339,7 +347,7 @@ const runStepSchema = z.object({
   pausesWrites: z.literal(true).optional(),
   /** The command of a step after a promotion, from which an interrupted run is resumed. */
   effect: z.unknown().optional(),
-  /** Whether the step or its rollback runs an administrator's own command. Absent in runs of earlier releases. */
+  /** Whether the step or its rollback runs an administrator's own command. */
   isCustom: z.boolean().optional(),
 });
 export type RunStep = z.infer<typeof runStepSchema>;
@@ -368,16 +376,14 @@ export const runRecordSchema = z.object({
   risk: riskSchema,
   /** The effects that the approved plan stated. */
   effects: z.array(planEffectSchema).optional(),
+  /** Set if the plan may not have stated them, so that their absence proves nothing. */
+  areEffectsUnknown: z.literal(true).optional(),
   /** Those of the plan. A failover gets them after its end, when the leader that it replaced can be read. */
   comparisons: z.array(lossComparisonSchema).optional(),
-  /** Set on a switchover or failover. Absent in runs of earlier releases. */
+  /** Set on a switchover or failover. */
   handover: handoverSchema.optional(),
-  /** The long operation whose approval covers this run. Absent in runs of earlier releases. */
+  /** The long operation whose approval covers this run. */
   operationId: z.string().optional(),
-  /** For an operation that only its runs record: set once it was given up, together with what this run had left undone. */
-  isAbandoned: z.literal(true).optional(),
-  /** Set once all that this run had left undone was seen put back, so that a later failure does not make it owed again. */
-  isRepaid: z.literal(true).optional(),
   /** Set if the run was ended during its custom command so that a recovery could start. It then holds back no other run. */
   gaveWay: z.literal(true).optional(),
   rehearsal: rehearsalHalfSchema.optional(),
@@ -392,12 +398,11 @@ export const runRecordSchema = z.object({
   endedAt: z.number().nullable(),
   /**
    * Describes, for display, the lock (lease) that the run held on the cluster's hosts to keep other Evenkeel instances
-   * from running a recovery at the same time. Null if the run held none, as in older runs.
+   * from running a recovery at the same time. Null if the run held none.
    */
   lease: messageSchema.nullable().default(null),
   /**
-   * The ID of the run's lease, which locks the hosts against other Evenkeel instances. Null if the run had no lease, as
-   * in older runs.
+   * The ID of the run's lease, which locks the hosts against other Evenkeel instances. Null if the run had no lease.
    */
   leaseId: z.string().nullable().default(null),
   /**

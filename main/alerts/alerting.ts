@@ -19,7 +19,6 @@ import { validateAlertChannel, isLiteralSecret } from "./channel-check";
 import { createAlertDispatcher, type AlertDispatcherDeps } from "./dispatcher";
 import { alertStateSchema, emptyAlertState } from "./state";
 import { createAlertTranslator, type AlertTranslator } from "./text";
-import { openJsonDocument } from "../store/durable-file";
 import { tryAcquireLock, type LockResult } from "../store/lock";
 import { areNotificationsSilenced } from "./alarms";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
@@ -32,7 +31,7 @@ import { logStoreFailure } from "../store/store-error";
 
 type AlertingDeps = Pick<
   LocalServices,
-  "core" | "clock" | "inventory" | "preferences" | "mutes" | "announce" | "corruptionHandling"
+  "core" | "clock" | "inventory" | "preferences" | "mutes" | "announce" | "state"
 > &
   Pick<AlertDispatcherDeps, "listConcerns" | "isRecovering" | "isPolling"> & {
     readonly readReport: ReportScheduleDeps["readReport"];
@@ -50,14 +49,8 @@ export interface AlertingSubsystem {
 const tickMs = 1_000;
 
 export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
-  const { core, clock, inventory, preferences, vault, corruptionHandling } = deps;
-  const locate = (file: string): string => join(core.userDataDirectory, file);
-  const channels = openJsonDocument<AlertChannel[]>(
-    locate("alert-channels.json"),
-    z.array(alertChannelSchema),
-    [],
-    corruptionHandling,
-  );
+  const { core, clock, inventory, preferences, vault, state } = deps;
+  const channels = state.openDocument({ kind: "alert-channels", schema: z.array(alertChannelSchema) }, []);
   let lock: LockResult | null = null;
   const getAlertTranslator = (): AlertTranslator => {
     const { language } = preferences.read();
@@ -65,7 +58,7 @@ export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
   };
   const listStatus = (): AlertChannelStatus[] => channels.read().map((channel) => dispatcher.readStatus(channel));
   const dispatcher = createAlertDispatcher({
-    stored: openJsonDocument(locate("alert-queue.json"), alertStateSchema, emptyAlertState, corruptionHandling),
+    stored: state.openDocument({ kind: "alert-queue", schema: alertStateSchema }, emptyAlertState),
     readChannels: () => channels.read(),
     readClusters: () => inventory.read(),
     getAlertTranslator,
@@ -81,7 +74,8 @@ export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
     claimSending: () => {
       if (!core.watch) return false;
       try {
-        if (lock?.kind !== "held") lock = tryAcquireLock(locate("alert-queue.lock"), randomUUID());
+        if (lock?.kind !== "held")
+          lock = tryAcquireLock(join(core.userDataDirectory, "alert-queue.lock"), randomUUID());
         return lock.kind === "held";
       } catch (error) {
         // If the lock file cannot be written (for example, the disk is full), send alerts anyway. At worst, a second
@@ -91,7 +85,7 @@ export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
       }
     },
     statusChanged: (status) => deps.announce("alerts:changed", status),
-    storeFailed: (error) => logStoreFailure(locate("alert-queue.json"), error),
+    storeFailed: (error) => logStoreFailure("alerts", error),
   });
   const timer = core.watch ? setInterval(() => void dispatcher.tick().catch(reportFault), tickMs) : undefined;
 

@@ -1,4 +1,4 @@
-// The schema of the alerting state on disk. Active alerts and the outgoing queues share one file, so that a crash
+// The schema of the alerting state on disk. Active alerts and the outgoing queues share one record, so that a crash
 // cannot leave an alert marked as sent but missing from its queue.
 import { z } from "zod";
 import {
@@ -39,7 +39,7 @@ const eventSchema = alertSchema.extend({
    */
   type: z.enum(["firing", "resolved", "withdrawn", "recovery", "heartbeat", "test"]),
   at: z.number(),
-  /** Set on a scheduled report. Its stored type is `test`, because earlier versions refuse a queue with an unknown type. */
+  /** Set on a scheduled report, which is delivered like a test. */
   report: serviceReportSchema.optional(),
   /** The recipients that the mail server deferred, if the others have the event already. */
   recipients: z.array(z.string()).optional(),

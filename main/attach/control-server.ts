@@ -8,7 +8,7 @@ import { currentFormatVersion } from "../files/format-version";
 import { identifyOwnProgram, isProgramReplaced } from "../files/program-file";
 import { currentBuild } from "../ipc/build";
 import { writeWithReserve } from "../files/reserve";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import { type SessionDeps, createSessionServer } from "./sessions";
 import { attachSocketName, identifyAccount, redeemTicket, ticketDirectoryName } from "./tickets";
 import { controlSocketInfoFile } from "../ipc/control-protocol";

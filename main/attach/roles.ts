@@ -10,7 +10,6 @@ import type { ClientIdentity } from "../ipc/control-protocol";
 
 /** An argument that does not fit is refused later, by the schema of its request. */
 const commandCarrierSchema = z.object({
-  command: z.string().optional(),
   options: recoveryOptionValuesSchema.optional(),
 });
 

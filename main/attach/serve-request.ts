@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { RequestName } from "../../contract/ipc/channel-names";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import type { ControlAnswer, ControlRequest } from "../ipc/control-protocol";
 import type { BackendApi } from "../ipc/port";
 import { type RequestCaller, runAsCaller } from "../ipc/caller";

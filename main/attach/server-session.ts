@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { type Message, createMessage } from "../../contract/i18n/message";
 import { type RequestName, eventNames } from "../../contract/ipc/channel-names";
 import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import { checkBuild } from "../ipc/build";
 import { createControlClient } from "../ipc/control-client";
 import {

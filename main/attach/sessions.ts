@@ -52,7 +52,7 @@ interface Session {
 const servedByCommands: readonly RequestName[] = [
   ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
-  ...(["platform:read", "patch:list", "patch:pause", "operation:list", "operation:pause"] as const),
+  ...(["platform:read", "patch:list", "operation:list", "operation:pause"] as const),
   ...(["recovery:plan", "recovery:approve", "preflight:run", "preflight:suggestions"] as const),
   ...(["incidents:list", "incident:read"] as const),
 ];

@@ -9,7 +9,6 @@ import { createBackupTracker, type BackupTracker } from "./tracker";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
 import type { Probe, Reading } from "../probe/probe";
 import { createProbeRunner } from "../probe/run-probes";
-import { openJsonDocument, type JsonDocument } from "../store/durable-file";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { LocalServices } from "../services";
 import { applyImportedLogin, getSavedLogins } from "../inventory/logins";
@@ -48,26 +47,17 @@ export function startBackupTracking(
       return state.state === "ready" && state.isRoot;
     },
   };
-  let document: JsonDocument<SourceRecord[]> | undefined;
-  const open = (): JsonDocument<SourceRecord[]> =>
-    (document ??= openJsonDocument(
-      context.getDataPath("backups.json"),
-      z.array(sourceRecordSchema),
-      [],
-      context.corruptionHandling,
-    ));
+  const stored = context.state.openDocument({ kind: "backups", schema: () => z.array(sourceRecordSchema) }, []);
   const logError = (error: unknown): void => logStoreFailure("backups", error);
   const backups = createBackupTracker({
     clock,
     readSource: (request) => readBackupSource(backupAccess, request),
-    load: () => open().read(),
+    load: () => stored.read(),
     save: async (record) => {
       const isKept = ({ clusterId, status: { source } }: SourceRecord): boolean =>
         !(clusterId === record.clusterId && isSameBackupSource(source, record.status.source)) &&
         findCluster(clusterId)?.backups?.some((one) => isSameBackupSource(one, source)) === true;
-      await open()
-        .update((stored) => [...stored.filter(isKept), record])
-        .catch(logError);
+      await stored.update((all) => [...all.filter(isKept), record]).catch(logError);
     },
   });
   return {

@@ -9,7 +9,7 @@ import { readRegularFile } from "../files/regular-file";
 import { maxYamlBytes } from "../import/yaml-reader";
 import { RequestError } from "../ipc/dispatch";
 import { getErrorText } from "../ssh/ssh-error";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 
 export { buildJsonSchema } from "../config/schema";
 export { formatConfigFile };

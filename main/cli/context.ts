@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { Assessment } from "../../contract/model/assessment";
 import { textEncodings, type TextEncoding } from "../../contract/model/choices";
@@ -130,11 +128,9 @@ export async function resolveClusterId(context: CommandContext, name: string): P
   const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
-  // Check whether the list of saved clusters (inventory.json) was found corrupt and has not been recreated. That would
-  // explain the unknown cluster name, so the error should mention it.
-  const corruption = (await sendCoreRequest(context, "damage:read", undefined)).find(
-    ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
-  );
+  // Damaged data would explain why the cluster is unknown.
+  const faults = fleet.length === 0 ? await sendCoreRequest(context, "damage:read", undefined) : [];
+  const corruption = faults.find(({ kind }) => kind === "file-damaged");
   const names = fleet.map((one) => one.name);
   const hint = corruption?.sentence ?? suggestCorrections(name, names)[0] ?? createMessage("cli/next.list");
   return failCommand(context, createMessage("request/cluster-unknown", { cluster: name }), hint);

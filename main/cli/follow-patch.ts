@@ -118,7 +118,7 @@ async function showProgress(context: CommandContext, started: PatchRun): Promise
       if (!isActive(run)) return run;
       printChanges(run);
       if (interruptCount === 0 || run.state === "pausing") continue;
-      await sendCoreRequest(context, "patch:pause", { patchId });
+      await sendCoreRequest(context, "operation:pause", { operationId: patchId });
       deps.err(translate(createMessage("patch/pausing")));
     }
   } finally {

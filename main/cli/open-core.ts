@@ -12,7 +12,6 @@ import { loadAllParts, loadSavedEngines } from "../core/load-parts";
 import { RequestError } from "../ipc/dispatch";
 import type { BackendApi, CoreDeps } from "../ipc/port";
 import { findCaller } from "../ipc/caller";
-import { findNewerFormatFile } from "../store/newer-data";
 import { unavailableKeyStorage } from "../store/secrets";
 import type { CommandContext, CommandOutput } from "./context";
 import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
@@ -69,11 +68,6 @@ export async function openCore(
   };
   if (server !== "") return attachCommand(coreDeps, server, answerPrompts);
   if (access === "recover" || access === "plan" || access === "view") {
-    // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running
-    // Evenkeel process: if that process is the newer version, it would accept the directory and apply this older
-    // command's changes.
-    const newer = findNewerFormatFile(directory, { skipDatabases: true });
-    if (newer !== null) throw newer;
     const running = await (access === "view" ? connectAsViewer(directory) : connectOrRefuse(directory));
     if (running !== null) return running;
   }

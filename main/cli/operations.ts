@@ -1,7 +1,7 @@
 // The long operations in a terminal: their list, their report, and the requests that all kinds share.
 import { formatValueWithUnit } from "../../contract/i18n/format";
 import { createMessage } from "../../contract/i18n/message";
-import { describeProgress, getOperationId, isLasting } from "../../contract/logic/operation";
+import { describeProgress, isLasting } from "../../contract/logic/operation";
 import type { Operation } from "../../contract/model/operation";
 import type { RunRecord } from "../../contract/model/recovery";
 import { sendCoreRequest, type CommandContext } from "./context";
@@ -25,7 +25,7 @@ export async function readOperations(context: CommandContext): Promise<readonly 
   return held.ok ? held.value : own;
 }
 
-/** A rolling restart of an earlier release has the ID of its run, which the commands for runs serve. */
+/** Returns null for an ID that is also a run's, because the commands for runs serve that. */
 export async function findOperation(context: CommandContext, id: string): Promise<Operation | null> {
   const [found, another] = (await readOperations(context)).filter(
     ({ operationId }) => id !== "" && operationId.startsWith(id),
@@ -36,7 +36,7 @@ export async function findOperation(context: CommandContext, id: string): Promis
 }
 
 export async function readOwnRuns(context: CommandContext, { operationId }: Operation): Promise<readonly RunRecord[]> {
-  return (await readAllRuns(context)).filter((run) => getOperationId(run) === operationId);
+  return (await readAllRuns(context)).filter((run) => run.operationId === operationId);
 }
 
 export function formatOperation(

@@ -5,7 +5,6 @@ import {
   describePatchPlan,
   describePatchRun,
   computeApprovalMs,
-  getApprovalEnd,
   listPatchFacts,
   groupLeftOut,
   listVersionChanges,
@@ -117,7 +116,7 @@ function listNextSteps(run: PatchRun): readonly Message[] {
   if (work.outForMs !== null)
     return [createMessage("patch/next.return", { node: quoteShellArgs(hosts.map(({ node }) => node)) })];
   const abandon = createMessage("patch/next.abandon", { id });
-  if (Date.now() <= getApprovalEnd(run)) return [createMessage("patch/next.continue", { id }), abandon];
+  if (Date.now() <= run.approvedAt + run.approvalMs) return [createMessage("patch/next.continue", { id }), abandon];
   const open = hosts.filter(({ state }) => state !== "done").map(({ node }) => node);
   const command = quoteShellArgs(["evenkeel", "patch", ...open, ...listWorkOptions(work)]);
   return [...(open.length === 0 ? [] : [createMessage("patch/next.plan", { command })]), abandon];

@@ -1,6 +1,8 @@
 import { statSync } from "node:fs";
 import { createMessage } from "../../contract/i18n/message";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
+import { migrateDataDirectory } from "../migrations";
+import { StoreError } from "../store/store-error";
 import { sendCoreRequest, failCommand, UsageError, type CommandContext, type CommandOutput } from "./context";
 import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 import { sendDueFences } from "./due-fences";
@@ -16,27 +18,28 @@ export async function runWithCore(
 ): Promise<number> {
   const { deps } = output;
   const directory = options.data ?? deps.defaultDirectory;
-  try {
-    const exitCode =
-      findServerOption(command, options) !== "" || isMissing(directory)
-        ? null
-        : await command.runWithoutCore?.(output, directory, args, options);
-    if (typeof exitCode === "number") return exitCode;
-  } catch (error) {
-    // Starting the core either does without the file or socket, or explains why it cannot.
-    if (!(error instanceof Error && "syscall" in error)) throw error;
+  const isAttached = findServerOption(command, options) !== "";
+  const explain = (error: unknown): never =>
+    failCommand(
+      output,
+      getUserFacingMessage(error) ?? createMessage("cli/not-started", { directory, problem: (error as Error).message }),
+    );
+  if (!isAttached && !isMissing(directory)) {
+    await migrateDataDirectory(directory).catch(explain);
+    try {
+      const exitCode = await command.runWithoutCore?.(output, directory, args, options);
+      if (typeof exitCode === "number") return exitCode;
+    } catch (error) {
+      if (error instanceof StoreError) return explain(error);
+      // Starting the core either does without the file or socket, or explains why it cannot.
+      if (!(error instanceof Error && "syscall" in error)) throw error;
+    }
   }
   if (options.data !== undefined && !command.createsDirectory && isMissing(directory))
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const { openCore } = await import("./open-core");
   const files: FileDialogPaths = { savePath: null, openPath: null };
-  const core = await openCore(output, command, options, directory, files).catch((error: unknown) => {
-    return failCommand(
-      output,
-      getUserFacingMessage(error) ?? createMessage("cli/not-started", { directory, problem: (error as Error).message }),
-    );
-  });
-  const isAttached = findServerOption(command, options) !== "";
+  const core = await openCore(output, command, options, directory, files).catch(explain);
   const context = { ...output, core, directory, files, isAttached, promptsForSecrets: command.promptsForSecrets };
   try {
     // `watch` prints them as events.

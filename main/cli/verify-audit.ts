@@ -1,10 +1,6 @@
 import { statSync } from "node:fs";
 import { createMessage } from "../../contract/i18n/message";
-import { currentFormatVersion } from "../files/format-version";
 import { verifyJournal } from "../recovery/journal/journal-segments";
-import { readLogFormatVersion } from "../store/newer-data";
-import { NewerFormatError } from "../store/store-error";
-import { failCommand } from "./context";
 import type { StandaloneCommand } from "./definition";
 
 /**
@@ -24,9 +20,6 @@ export const verifyAuditCommand: StandaloneCommand = {
       deps.err(translate(createMessage(stat === undefined ? "cli/no-file" : "cli/not-a-file", { path })));
       return 3;
     }
-    const format = readLogFormatVersion(path);
-    if (format > currentFormatVersion)
-      return failCommand(output, new NewerFormatError(path, format, currentFormatVersion).sentence);
     const verified = verifyJournal(path, expectedHead);
     if (verified.kind !== "whole") {
       const line = verified.kind === "gap" ? null : verified.line;

@@ -36,7 +36,7 @@ export async function readState(deps: ConfigServices): Promise<InstallationState
     clusters,
     importedHosts: deps.hosts.read(),
     preferences: deps.preferences.read(),
-    labels: deps.readiness.store.decisions().read().labels,
+    labels: deps.readiness.store.labels.read(),
     channels: (await deps.send("alerts:list", undefined)).map(({ channel }) => channel),
     verificationIntervalsMs: new Map(
       clusters.map(({ clusterId }) => [clusterId, deps.comparisons.read(clusterId).everyMs]),

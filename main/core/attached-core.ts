@@ -2,7 +2,7 @@ import { createMessage } from "../../contract/i18n/message";
 import type { RequestFailure } from "../../contract/ipc/channels";
 import type { Preferences } from "../../contract/model/preferences";
 import { SshError } from "../ssh/ssh-error";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { networkErrors } from "../ssh/connect-attempt";
 import { loadMessages } from "../catalogue";
 import { createConnectionsAndCredentials } from "../credentials/connections";
@@ -18,7 +18,7 @@ import { type ServerSession, startServerSession } from "../attach/server-session
 export interface AttachedCore extends BackendApi {
   /** Rejects with an error that has a message for the user. Call it again after the link is lost. */
   connect(): Promise<ServerHello>;
-  readonly preferences: JsonDocument<Preferences>;
+  readonly preferences: StoredDocument<Preferences>;
 }
 
 /** The local data directory supplies only what the SSH login to the server needs. */
@@ -73,15 +73,8 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
       listeners.clear();
       prompts.close();
       await session?.close();
-      await Promise.all([
-        context.history.close(),
-        context.past.close(),
-        context.statusHistory.close(),
-        context.activity.close(),
-        context.logMemory.close(),
-        context.jobRuns.close(),
-        connections.close(),
-      ]);
+      await connections.close();
+      await context.closeStores();
     },
   };
 }

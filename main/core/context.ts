@@ -1,3 +1,4 @@
+import { mkdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import type { Cluster } from "../../contract/model/inventory";
@@ -7,15 +8,15 @@ import { addComparisonResults, openComparisonStore, type ComparisonStore } from 
 import { openLastLeaderStore, type LastLeaderStore } from "../leaders/store";
 import { addMemoryToSnapshots, openEngineMemoryStore, type EngineMemoryStore } from "./engine-memory";
 import { findEngine } from "../engine/find-engine";
-import { openPlatformStore, type PlatformStore } from "../platform/store";
+import { openPlannedStops, type PlannedStops } from "../platform/stop-store";
 import { createOwnFaultList, type OwnFaultList } from "./own-faults";
-import { findDataDirectoryBlocker, openDataDirectory, openStores } from "./stores";
+import { findDataDirectoryBlocker, openStores, type OpenStores } from "./stores";
 import type { EventPublisher, LocalServices } from "../services";
 import { addClosedEvents } from "../acceptance/events";
 import { openAcceptanceStore, type AcceptanceStore } from "../acceptance/store";
 
 /** The local services, with the features' stores that take part in every poll. */
-export interface CoreContext extends LocalServices {
+export interface CoreContext extends LocalServices, OpenStores {
   readonly ownFaults: OwnFaultList;
   readonly leaders: LastLeaderStore;
   readonly engineMemory: EngineMemoryStore;
@@ -23,40 +24,25 @@ export interface CoreContext extends LocalServices {
   readonly portRecords: EngineMemoryStore;
   readonly comparisons: ComparisonStore;
   readonly acceptances: AcceptanceStore;
-  readonly platforms: PlatformStore;
+  readonly plannedStops: PlannedStops;
 }
 
 /** Opens the data directory and its stores. Throws if the directory is unusable. */
 export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreContext {
+  mkdirSync(core.userDataDirectory, { recursive: true, mode: 0o700 });
   const clock = systemClock;
   const getDataPath = (file: string): string => join(core.userDataDirectory, file);
-  const { corruptFiles, corruptionHandling } = openDataDirectory(core.userDataDirectory, clock, () =>
-    ownFaults.update(),
-  );
+  const stores = openStores(core.userDataDirectory, clock, () => ownFaults.update());
+  const { state } = stores;
   const ownFaults: OwnFaultList = createOwnFaultList(
-    () => corruptFiles.listUnacknowledged(),
+    () => stores.corruptFiles.listUnacknowledged(),
     (faults) => announce("damage:changed", faults),
   );
-  const stores = openStores(getDataPath, clock, corruptionHandling);
-  const listClusterIds = (): readonly string[] => stores.inventory.read().map(({ clusterId }) => clusterId);
-  const leaders = openLastLeaderStore({ path: getDataPath("leaders.json"), corruptionHandling, listClusterIds });
-  const engineMemory = openEngineMemoryStore({
-    path: getDataPath("engine-memory.json"),
-    corruptionHandling,
-    listClusterIds,
-    findLegacy: leaders.findLegacyLeader,
-  });
-  const comparisons = openComparisonStore(getDataPath, corruptionHandling);
+  const engineMemory = openEngineMemoryStore(state, "engine-memory");
+  const comparisons = openComparisonStore(state, getDataPath);
   const findCluster = (clusterId: string): Cluster | null =>
     indexClusters(stores.inventory.read()).get(clusterId) ?? null;
-  const acceptances = openAcceptanceStore({
-    ...stores,
-    comparisons,
-    clock,
-    findCluster,
-    getDataPath,
-    corruptionHandling,
-  });
+  const acceptances = openAcceptanceStore({ ...stores, clock, findCluster });
   return {
     ...stores,
     acceptances,
@@ -64,23 +50,21 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     comparisons,
     core,
     clock,
-    corruptFiles,
     ownFaults,
-    corruptionHandling,
     announce,
     getDataPath,
-    leaders,
+    leaders: openLastLeaderStore(state),
     engineMemory,
-    eventRecords: openEngineMemoryStore({ path: getDataPath("events.json"), corruptionHandling, listClusterIds }),
-    portRecords: openEngineMemoryStore({ path: getDataPath("ports.json"), corruptionHandling, listClusterIds }),
-    platforms: openPlatformStore(getDataPath("platform.json"), corruptionHandling),
+    eventRecords: openEngineMemoryStore(state, "events"),
+    portRecords: openEngineMemoryStore(state, "ports"),
+    plannedStops: openPlannedStops(state),
     getEngineForCluster: (cluster) => {
       const compared = addComparisonResults(findEngine(cluster), cluster, comparisons);
       const engine = addClosedEvents(compared, () => acceptances.list(cluster.clusterId));
       return addMemoryToSnapshots(engine, () => engineMemory.find(cluster.clusterId));
     },
     operator: userInfo().username,
-    findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, corruptFiles),
+    findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores),
     findCluster,
   };
 }

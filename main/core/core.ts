@@ -1,4 +1,5 @@
 import type { ScheduledReport } from "../../contract/model/alerts";
+import type { PlatformRun } from "../../contract/model/platform";
 import type { RunRecord } from "../../contract/model/recovery";
 import { clusterChangeAuditEntrySchema } from "../../contract/model/settings";
 import type { Concern } from "../alerts/reminders";
@@ -30,6 +31,7 @@ import { createConnectionsAndCredentials } from "../credentials/connections";
 import { createSettingsFollower } from "../discover/follow/start";
 import { openCoreContext } from "./context";
 import { createFleetManager } from "./fleet";
+import { findLastPlatformRun, platformKind } from "../platform/operation";
 import { applyRunToStop } from "../platform/planned-stops";
 import { startBackupTracking, type BackupTracking } from "../backups/start";
 import { startSelfChecks } from "./self-checks";
@@ -133,6 +135,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     suggestions,
     listRuns: (clusterId): readonly RunRecord[] => runner.runs(clusterId),
     listUnfenced: (cluster): readonly OldLeaderAwaitingFencing[] => fences.listUnsettled(cluster),
+    findPlatformRun: (clusterId): PlatformRun | null => findLastPlatformRun(platforms, clusterId),
     startsAfter: start.painted,
     isRecovering: (clusterId): boolean => runner.isRecoveryActive(clusterId),
     announce: (assessment, startedAt) => {
@@ -173,7 +176,8 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     onRunChanged: (run) => {
       canaryRecorded = canaryRecorded.then(() => followCanaryRun(inventory, run));
       comparing.noteRun(run);
-      context.platforms.setStop(run.clusterId, applyRunToStop(context.platforms.findStop(run.clusterId), run));
+      operations.noteRun(run);
+      context.plannedStops.set(run.clusterId, applyRunToStop(context.plannedStops.find(run.clusterId), run));
       byItself.onRunChanged(run);
       if (run.endedAt === null) return;
       startChecks.expire(run.clusterId);
@@ -206,6 +210,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     runner,
   });
   const operations = startOperations({ ...context, runner, monitor });
+  const platforms = operations.register(platformKind);
   const rehearsals = startRehearsals(
     { ...context, ...connections, monitor, fleet, startMeasuring: clientCheck.startMeasuring },
     operations,
@@ -219,6 +224,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     ...connections,
     ...hostWork,
     operations,
+    platforms,
     rehearsals,
     follower,
     comparing,
@@ -301,7 +307,6 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       stopSelfChecks();
       operations.close();
       fences.close();
-      const platformsSaved = context.platforms.close();
       investigator.close();
       jobs.close();
       monitor.close();
@@ -313,20 +318,12 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       await comparing.close();
       await alerting.close();
       await backups.tracker.close();
-      await context.leaders.close();
-      await context.engineMemory.close();
-      await context.eventRecords.close();
-      await context.portRecords.close();
       await canaryRecorded;
-      await platformsSaved;
-      await context.history.close();
-      await context.past.close();
-      await context.statusHistory.close();
-      await context.activity.close();
-      await context.logMemory.close();
-      await context.jobRuns.close();
+      await context.closeStores();
       await Promise.all([runner.waitForLeaseRelease(), facts.flush()]);
       await connections.close();
+      // A poll that ended meanwhile has opened the files again.
+      await context.closeStores();
       if (holdsJournal) recovery.close();
     },
     releaseJournal: async () => {

@@ -11,13 +11,13 @@ import type { Clock } from "../clock";
 import type { Monitor } from "../monitor/monitor";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { SshConnectionPool } from "../ssh/access";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import type { FleetManager } from "../services";
 
 interface FleetDeps {
-  readonly inventory: JsonDocument<Cluster[]>;
-  readonly hosts: JsonDocument<ImportedHost[]>;
-  readonly mutes: JsonDocument<Mute[]>;
+  readonly inventory: StoredDocument<Cluster[]>;
+  readonly hosts: StoredDocument<ImportedHost[]>;
+  readonly mutes: StoredDocument<Mute[]>;
   readonly clock: Clock;
   readonly access: Pick<SshConnectionPool, "know">;
   readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;

@@ -1,8 +1,10 @@
 import { createWindowBackend } from "./window-backend";
 import { loadAllParts, loadSavedEngines } from "./load-parts";
+import { migrateDataDirectory } from "../migrations";
 import { createMainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
 import type { BackendApi } from "../ipc/port";
+import { getUserFacingMessage } from "../ipc/user-facing-error";
 
 /**
  * The core runs in its own process, so that the window stays responsive while the core is busy and survives if the core
@@ -23,9 +25,14 @@ const maxLoadDelayMs = 3_000;
 /** The first message is "start", and every message waits for the engines of the saved clusters. */
 let loaded = Promise.resolve();
 port.on("message", ({ data }: { data: MessageToCore }) => {
-  if (data.kind === "start") loaded = loadSavedEngines(data.parts.userDataDirectory);
+  if (data.kind === "start") loaded = prepare(data.parts.userDataDirectory);
   void loaded.then(() => receive(data), reportFailedStart);
 });
+
+async function prepare(directory: string): Promise<void> {
+  await migrateDataDirectory(directory);
+  await loadSavedEngines(directory);
+}
 
 /** This fails if an upgrade has just replaced the files, and the process is then started again. */
 function loadOtherParts(): void {
@@ -33,7 +40,8 @@ function loadOtherParts(): void {
 }
 
 function reportFailedStart(error: unknown): void {
-  sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+  const problem = error instanceof Error ? error.message : String(error);
+  sendToElectron({ kind: "failed", problem, sentence: getUserFacingMessage(error) });
 }
 
 function receive(data: MessageToCore): void {

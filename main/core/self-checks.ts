@@ -10,6 +10,7 @@ import { getUserFacingMessage } from "../ipc/user-facing-error";
 import type { RecoveryRunner } from "../recovery/runner";
 import { openAuditLog } from "../store/audit-log";
 import { type DiskState, classifyDiskSpace, findWriteDenial, readDiskSpace } from "../store/disk-space";
+import { historyFileName } from "../store/history";
 import { logStoreFailure } from "../store/store-error";
 import type { CoreContext } from "./context";
 
@@ -69,18 +70,10 @@ export function startSelfChecks(context: CoreContext, deps: SelfCheckDeps): () =
   }
 
   function listUnsavedHistories(): readonly CorruptFile[] {
-    const stores = {
-      "past.sqlite": context.past,
-      "history.sqlite": context.history,
-      "known.sqlite": context.statusHistory,
-      "activity.sqlite": context.activity,
-      "logs.sqlite": context.logMemory,
-      "jobs.sqlite": context.jobRuns,
-    };
-    return Object.entries(stores).flatMap(([file, store]) => {
-      const problem = store.findWriteProblem();
-      return problem === null ? [] : [createFaultNotice("history-unwritable", file, problem)];
-    });
+    const { past, history, statusHistory, activity, logMemory, jobRuns } = context;
+    const stores = [past, history, statusHistory, activity, logMemory, jobRuns];
+    const [problem] = stores.flatMap((store) => store.findWriteProblem() ?? []);
+    return problem === undefined ? [] : [createFaultNotice("history-unwritable", historyFileName, problem)];
   }
 
   function listFailingChannels(): readonly CorruptFile[] {

@@ -44,12 +44,12 @@ export function startHostWork(
     announce: (all) => services.announce("maintenance:changed", all),
   });
   const patching = startPatching({
-    ...services,
     ...operations.deps,
+    ...services,
     operations,
     startMeasuring: clientCheck.startMeasuring,
     findRegression: clientCheck.findRegression,
-    listHostLabels: () => readiness.store.decisions().read().labels,
+    listHostLabels: () => readiness.store.labels.read(),
     followSettings: (clusterId) => follower.catchUp(clusterId),
     notify: (cluster, messages) => notifier.noteRecovery(cluster, messages, false),
     windows: {

@@ -17,6 +17,7 @@ import type { OldLeaderAwaitingFencing } from "../recovery/journal/deferred-fenc
 import type { Cluster } from "../../contract/model/inventory";
 import { startLogFollowing } from "../logs/start";
 import { findPlatformGraph } from "../platform/graph";
+import type { PlatformRun } from "../../contract/model/platform";
 import type { RunRecord } from "../../contract/model/recovery";
 
 /**
@@ -36,6 +37,7 @@ export function startMonitor(
     investigator,
     listRuns,
     listUnfenced,
+    findPlatformRun,
     clientCheck,
     listJobs,
     listStartCheckFindings,
@@ -47,6 +49,7 @@ export function startMonitor(
   > & {
     readonly listRuns: (clusterId: string) => readonly RunRecord[];
     readonly listUnfenced: (cluster: Cluster) => readonly OldLeaderAwaitingFencing[];
+    readonly findPlatformRun: (clusterId: string) => PlatformRun | null;
     readonly facts: SharedFacts;
     readonly investigator: Investigator;
     readonly suggestions: SuggestionChecker;
@@ -63,7 +66,8 @@ export function startMonitor(
     listUnfenced: (cluster) =>
       listUnfenced(cluster).map(({ member, node, failover }) => ({ member, node, successor: failover.target })),
     isFence: (cluster, action) => isFenceAction(getEngineForCluster(cluster), action),
-    readPlatform: (assessment) => readPlatformCircumstances({ ...context, monitor, isRecovering }, assessment),
+    readPlatform: (assessment) =>
+      readPlatformCircumstances({ ...context, monitor, isRecovering, findPlatformRun }, assessment),
     findDiagnosis: (clusterId, finding) => investigator.findDiagnosis(clusterId, finding),
     investigate: (assessment) => investigator.annotate(assessment),
     findLastReadings: (clusterId) => monitor.findLastReadings(clusterId),

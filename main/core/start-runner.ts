@@ -68,12 +68,6 @@ export function startRecoveryRunner(
     trust,
     pause,
     getCluster: context.findCluster,
-    serversOn: (node) =>
-      inventory
-        .read()
-        .flatMap(({ name, members }) =>
-          members.filter((one) => one.node === node).map(({ member }) => `${member} (${name})`),
-        ),
     listDependentWarnings: (cluster) =>
       listDependentWarnings({ access, wire, clock, inventory, monitor: observer }, cluster),
     listStartObstacles: async (seen, members) => {

@@ -1,177 +1,112 @@
+import { join } from "node:path";
 import { z } from "zod";
 import { incidentRecordSchema } from "../../contract/model/history/incident";
-import { importedHostSchema, type ImportedHost } from "../../contract/model/hosts";
+import { reportComparisonBaselineSchema } from "../../contract/model/history/report";
+import { importedHostSchema } from "../../contract/model/hosts";
 import { clusterSchema, type Cluster } from "../../contract/model/inventory";
-import { muteSchema, type Mute } from "../../contract/model/mutes";
-import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
-import { reportComparisonBaselineSchema, type ReportComparisonBaseline } from "../../contract/model/history/report";
-import { createCorruptFileTracker, type CorruptFileTracker } from "../store/corruption-log";
-import { writeDataDirectoryVersion } from "../store/directory-format";
-import {
-  checkFileFormatIsSupported,
-  createNewerFormatCheck,
-  dataFormatVersionFileName,
-  findNewerFormatFile,
-} from "../store/newer-data";
+import { maintenanceSchema } from "../../contract/model/maintenance";
+import { muteSchema } from "../../contract/model/mutes";
+import { defaultPreferences, preferencesSchema, type Preferences } from "../../contract/model/preferences";
+import type { Clock } from "../clock";
+import type { Stores } from "../services";
 import { createActivityStore } from "../store/activity";
+import { createClusterStatusHistoryStore } from "../store/assessments";
+import { createCorruptFileTracker } from "../store/corruption-log";
 import { createDebugLog } from "../store/debug-log";
+import { findNewerFormat } from "../store/directory-format";
+import { createEventHistoryStore } from "../store/events";
+import { openHistory } from "../store/history";
+import { createIncidentActivityStore } from "../store/incident-activity";
 import { createJobRunStore } from "../store/job-runs";
 import { createLogMemoryStore } from "../store/log-memory";
 import { createMetricHistoryStore } from "../store/metrics";
-import { createClusterStatusHistoryStore } from "../store/assessments";
-import { createEventHistoryStore } from "../store/events";
-import { openJsonDocument } from "../store/durable-file";
-import type { Clock } from "../clock";
-import type { CorruptionHandling, Stores } from "../services";
-import { openPreferences } from "../store/preferences";
-
-/**
- * The size limit of the metric history database. It holds about 3,000 series at full retention; more series shorten the
- * retention.
- */
-const metricHistoryMaxBytes = 512 * 2 ** 20;
-/** The size limit of the event history database, enough for about a million resolved findings. */
-const eventHistoryMaxBytes = 256 * 2 ** 20;
-/**
- * The size limit of the assessment history database. It holds eight days of data for about 50 clusters; more clusters
- * shorten the retention.
- */
-const assessmentHistoryMaxBytes = 512 * 2 ** 20;
-/** When the activity database is full, its oldest minutes are deleted before their eight days are over. */
-const activityMaxBytes = 1_024 * 2 ** 20;
-/** A server's memory takes about 10 KiB, and at most 150 KiB. */
-const logMemoryMaxBytes = 512 * 2 ** 20;
-/** A cluster keeps at most 30,000 runs, which take about 15 MiB. */
-const jobRunsMaxBytes = 512 * 2 ** 20;
+import { openState, type RecordType, type StoredDocument } from "../store/state";
 
 const debugLogMaxBytes = 5 * 2 ** 20;
 
-/** Opens the data directory. Throws NewerFormatError, before anything is written, if a newer version has used it. */
-export function openDataDirectory(
-  directory: string,
-  clock: Clock,
-  noticesChanged: () => void,
-): { readonly corruptFiles: CorruptFileTracker; readonly corruptionHandling: CorruptionHandling } {
-  const newer = findNewerFormatFile(directory);
+const inventoryType: RecordType<Cluster[]> = {
+  kind: "inventory",
+  schema: () => z.array(clusterSchema),
+  afterRepair: (clusters) => clusters.map(({ automatic: _withdrawn, canary: _removed, ...cluster }) => cluster),
+};
+
+const preferencesType: RecordType<Preferences> = {
+  kind: "preferences",
+  schema: preferencesSchema,
+  afterRepair: (preferences) => ({ ...preferences, readOnly: true, automaticOff: true }),
+};
+
+export interface OpenStores extends Stores {
+  /** Writes what is pending, and closes the two databases. */
+  readonly closeStores: () => Promise<void>;
+}
+
+/** Opens a data directory that has been migrated. Throws NewerFormatError, before any write, if a newer version has used it. */
+export function openStores(directory: string, clock: Clock, noticesChanged = (): void => undefined): OpenStores {
+  const newer = findNewerFormat(directory);
   if (newer !== null) throw newer;
   const corruptFiles = createCorruptFileTracker(directory, noticesChanged);
-  const findNewerFile = createNewerFormatCheck(directory);
+  const options = { directory, nowMs: () => clock.nowMs(), noted: corruptFiles.note };
+  const state = openState({ ...options, notedNewer: corruptFiles.noteNewer });
+  const openList = <T>(kind: string, entry: z.ZodType<T>): StoredDocument<T[]> =>
+    state.openDocument({ kind, schema: () => z.array(entry) }, []);
+  const preferences = state.openDocument(preferencesType, defaultPreferences);
+  const historyDeps = { database: openHistory(options), nowMs: options.nowMs };
+  const buffered = {
+    history: createMetricHistoryStore(historyDeps),
+    past: createEventHistoryStore(historyDeps),
+    statusHistory: createClusterStatusHistoryStore(historyDeps),
+    activity: createActivityStore(historyDeps),
+  };
   return {
+    ...buffered,
     corruptFiles,
-    corruptionHandling: {
-      nowMs: () => clock.nowMs(),
-      noted: corruptFiles.note,
-      notedNewer: corruptFiles.noteNewer,
-      beforeWrite: () => {
-        const appeared = findNewerFile();
-        if (appeared !== null) throw appeared;
-        writeDataDirectoryVersion(directory);
-      },
+    state,
+    preferences,
+    inventory: state.openDocument(inventoryType, []),
+    hosts: openList("hosts", importedHostSchema),
+    reported: openList("reported", reportComparisonBaselineSchema),
+    incidents: openList("incidents", incidentRecordSchema),
+    mutes: openList("mutes", muteSchema),
+    maintenance: openList("maintenance", maintenanceSchema),
+    incidentActivity: createIncidentActivityStore(historyDeps),
+    logMemory: createLogMemoryStore(historyDeps),
+    jobRuns: createJobRunStore(historyDeps),
+    debugLog: createDebugLog({
+      path: join(directory, "debug.log"),
+      isOn: () => preferences.read().debugLog === true,
+      nowMs: options.nowMs,
+      maxBytes: debugLogMaxBytes,
+    }),
+    closeStores: async () => {
+      state.close();
+      for (const store of Object.values(buffered)) await store.flush();
+      await historyDeps.database.close();
     },
   };
+}
+
+/** Reads the saved clusters for a caller that opens no core. */
+export function readSavedClusters(directory: string, clock: Clock): readonly Cluster[] {
+  const { inventory, state } = openStores(directory, clock);
+  try {
+    return inventory.read();
+  } finally {
+    state.close();
+  }
 }
 
 /**
  * Returns the reason why the state of the data directory blocks recoveries, or null. "newer" means that a newer
  * Evenkeel version wrote the data, which blocks all recoveries. "fallback" means that the user has not yet acknowledged
- * a corrupt file, which blocks only automatic recoveries.
+ * damaged data, which blocks only automatic recoveries.
  */
-export function findDataDirectoryBlocker(
-  directory: string,
-  stores: Stores,
-  corruptFiles: CorruptFileTracker,
-): "newer" | "fallback" | null {
-  // Read each settings file, because corruption or a newer format is detected only when a file is read.
+export function findDataDirectoryBlocker(directory: string, stores: Stores): "newer" | "fallback" | null {
+  // Damage is found only when a record is read.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
-  const newer = checkFileFormatIsSupported(directory, dataFormatVersionFileName);
-  if (newer !== null) corruptFiles.noteNewer(newer);
-  // No decision rests on the history.
-  const notices = corruptFiles.listUnacknowledged().filter(({ kind }) => kind !== "history-damaged");
-  if (notices.some(({ isNewer }) => isNewer)) return "newer";
-  return notices.length > 0 ? "fallback" : null;
-}
-
-/** Opens the persistent stores, each in its own file. `at` returns the path for a file name. */
-export function openStores(at: (file: string) => string, clock: Clock, corruptionHandling: CorruptionHandling): Stores {
-  const inventory = openJsonDocument<Cluster[]>(at("inventory.json"), () => z.array(clusterSchema), [], {
-    ...corruptionHandling,
-    // If the list of saved clusters is restored from its backup, turn off automatic recovery for every cluster. The
-    // user may have disabled automatic recovery, or removed a canary, after the backup was made.
-    fallback: (clusters) => clusters.map(({ automatic: _withdrawn, canary: _removed, ...cluster }) => cluster),
-  });
-  const preferences = openPreferences(at("preferences.json"), corruptionHandling);
-  const debugLog = createDebugLog({
-    path: at("debug.log"),
-    isOn: () => preferences.read().debugLog === true,
-    nowMs: () => clock.nowMs(),
-    maxBytes: debugLogMaxBytes,
-  });
-  const history = createMetricHistoryStore({
-    path: at("history.sqlite"),
-    nowMs: () => clock.nowMs(),
-    maxBytes: metricHistoryMaxBytes,
-    noted: corruptionHandling.noted,
-  });
-  const eventStore = createEventHistoryStore({
-    path: at("past.sqlite"),
-    nowMs: () => clock.nowMs(),
-    maxBytes: eventHistoryMaxBytes,
-    noted: corruptionHandling.noted,
-  });
-  const statusHistory = createClusterStatusHistoryStore({
-    path: at("known.sqlite"),
-    nowMs: () => clock.nowMs(),
-    maxBytes: assessmentHistoryMaxBytes,
-    noted: corruptionHandling.noted,
-  });
-  const hosts = openJsonDocument<ImportedHost[]>(
-    at("hosts.json"),
-    () => z.array(importedHostSchema),
-    [],
-    corruptionHandling,
-  );
-  const reported = openJsonDocument<ReportComparisonBaseline[]>(
-    at("reported.json"),
-    () => z.array(reportComparisonBaselineSchema),
-    [],
-    corruptionHandling,
-  );
-  const mutes = openJsonDocument<Mute[]>(at("mutes.json"), () => z.array(muteSchema), [], corruptionHandling);
-  const maintenance = openJsonDocument<Maintenance[]>(
-    at("maintenance.json"),
-    () => z.array(maintenanceSchema),
-    [],
-    corruptionHandling,
-  );
-  return {
-    inventory,
-    preferences,
-    debugLog,
-    history,
-    past: eventStore,
-    statusHistory,
-    activity: createActivityStore({
-      path: at("activity.sqlite"),
-      nowMs: () => clock.nowMs(),
-      maxBytes: activityMaxBytes,
-      noted: corruptionHandling.noted,
-    }),
-    logMemory: createLogMemoryStore({
-      path: at("logs.sqlite"),
-      nowMs: () => clock.nowMs(),
-      maxBytes: logMemoryMaxBytes,
-      noted: corruptionHandling.noted,
-    }),
-    jobRuns: createJobRunStore({
-      path: at("jobs.sqlite"),
-      nowMs: () => clock.nowMs(),
-      maxBytes: jobRunsMaxBytes,
-      noted: corruptionHandling.noted,
-    }),
-    hosts,
-    reported,
-    incidents: openJsonDocument(at("incidents.json"), () => z.array(incidentRecordSchema), [], corruptionHandling),
-    mutes,
-    maintenance,
-  };
+  const newer = findNewerFormat(directory);
+  if (newer !== null) stores.corruptFiles.noteNewer(newer);
+  const kinds = stores.corruptFiles.listUnacknowledged().map(({ kind }) => kind);
+  if (kinds.includes("newer")) return "newer";
+  return kinds.includes("file-damaged") ? "fallback" : null;
 }

@@ -5,14 +5,15 @@ import { z } from "zod";
 import { createMessage } from "../../contract/i18n/message";
 import type { RunRecord } from "../../contract/model/recovery";
 import { serverAddressSchema } from "../../contract/model/ssh/server";
-import { currentFormatVersion } from "../files/format-version";
-import { writeFileAtomically } from "../store/durable-file";
+import { systemClock } from "../clock";
+import { writeFileAtomically } from "../store/write-file";
 import { createCore } from "./core";
 import { isJournalInUse, readControlInfo } from "../ipc/control-client";
 import { controlSocketInfoFile, parseJson } from "../ipc/control-protocol";
 import { type IpcRequestHandlers, RequestError, dispatchRequest } from "../ipc/dispatch";
 import type { BackendApi, CoreDeps, CoreListener } from "../ipc/port";
 import { unwrapReply } from "./attached-core";
+import { readSavedClusters } from "./stores";
 import { attachWindow } from "./attached-window";
 import { type ServerAddress, parseServerAddress } from "../attach/open-stream";
 import { attachSocketName, defaultAttachDirectory } from "../attach/tickets";
@@ -27,7 +28,7 @@ function findServer(directory: string): ServerAddress | null {
   if (choice?.server != null) return parseServerAddress(choice.server);
   if (has(controlSocketInfoFile) && isJournalInUse(directory) && readControlInfo(directory)?.isService === true)
     return { server: hostname(), login: null, directory };
-  const isUnused = choice === null && !has("inventory.json");
+  const isUnused = choice === null && readSavedClusters(directory, systemClock).length === 0;
   return isUnused && existsSync(join(defaultAttachDirectory, attachSocketName))
     ? parseServerAddress("localhost")
     : null;
@@ -59,7 +60,7 @@ export function createWindowBackend(deps: CoreDeps, emit: CoreListener): Omit<Ba
       const [name] = executing.values();
       if (name !== undefined) throw new RequestError("refused", createMessage("request/settings-recovering", { name }));
       if (server !== null) parseServerAddress(server);
-      writeFileAtomically(join(directory, choiceFile), JSON.stringify({ format: currentFormatVersion, server }));
+      writeFileAtomically(join(directory, choiceFile), JSON.stringify({ server }));
       await backend.close();
       emit("core:state", { state: "stopped" });
       backend = open();

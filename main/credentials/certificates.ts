@@ -10,13 +10,14 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
 import type { PinnedCertificateStore } from "../probe/wire/tls";
 import type { AuditLog } from "../store/audit-log";
-import { StoreError, type JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
+import { StoreError } from "../store/store-error";
 import { RequestError } from "../ipc/dispatch";
 import { getOperatorName } from "../ipc/caller";
 
 export interface CertificateStoreDeps {
   readonly clock: Clock;
-  readonly document: JsonDocument<PinnedTlsCertificate[]>;
+  readonly document: StoredDocument<PinnedTlsCertificate[]>;
   readonly log: AuditLog<CertificateAuditEntry>;
   readonly operator: string;
   /**

@@ -2,11 +2,7 @@ import { randomUUID } from "node:crypto";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
-import {
-  certificateAuditEntrySchema,
-  pinnedTlsCertificateSchema,
-  type PinnedTlsCertificate,
-} from "../../contract/model/certificates";
+import { certificateAuditEntrySchema, pinnedTlsCertificateSchema } from "../../contract/model/certificates";
 import { hostKeyAuditEntrySchema } from "../../contract/model/ssh/host-keys";
 import type { Login } from "../../contract/model/inventory";
 import { formatMessage } from "../../contract/i18n/format-message";
@@ -30,7 +26,6 @@ import { listSshConfigFiles, readSshConfig, type SshConfig } from "../ssh/config
 import { requireSystemSshForFido } from "../ssh/keys/security-keys";
 import { createSystemSsh } from "../ssh/system/system-ssh";
 import { openAuditLog } from "../store/audit-log";
-import { openJsonDocument } from "../store/durable-file";
 import { createSecretVault, type SecretVault } from "../store/secrets";
 import type { LocalServices, Services } from "../services";
 
@@ -71,7 +66,7 @@ export function createConnectionsAndCredentials(
   context: LocalServices,
   onServiceDisconnect: (node: string) => void,
 ): ConnectionsAndCredentials {
-  const { core, clock, corruptionHandling, operator, announce, getDataPath, inventory, hosts } = context;
+  const { core, clock, state, operator, announce, getDataPath, inventory, hosts } = context;
   const prompts = createPromptQueue({
     newId: randomUUID,
     raised: (prompt) => announce("question:raised", prompt),
@@ -134,12 +129,7 @@ export function createConnectionsAndCredentials(
   const certificates = createCertificateStore({
     clock,
     operator,
-    document: openJsonDocument<PinnedTlsCertificate[]>(
-      getDataPath("certificates.json"),
-      z.array(pinnedTlsCertificateSchema),
-      [],
-      corruptionHandling,
-    ),
+    document: state.openDocument({ kind: "certificates", schema: () => z.array(pinnedTlsCertificateSchema) }, []),
     log: openAuditLog(getDataPath("certificates.log"), certificateAuditEntrySchema),
     clusterAt: (endpoint) => findClusterByAddress(inventory.read(), endpoint),
   });

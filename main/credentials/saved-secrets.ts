@@ -1,7 +1,7 @@
 import type { SecretName } from "../../contract/model/ssh/secrets";
 import type { Message } from "../../contract/i18n/message";
 import type { Prompter, PrompterResult, PasswordResultCallback } from "../ssh/prompter";
-import { StoreError } from "../store/durable-file";
+import { StoreError } from "../store/store-error";
 import type { SecretVault } from "../store/secrets";
 
 export interface SavedSecretPrompter extends Prompter {

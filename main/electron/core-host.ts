@@ -1,4 +1,5 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import { ipcRequestChannelName } from "../../contract/ipc/channel-names";
 import type { RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
 import type { ElectronResponse, MessageToCore, MessageToElectron } from "../ipc/process-protocol";
@@ -54,14 +55,14 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
   let restartMs = firstRestartMs;
   let stopped = false;
   /** The error that prevented the core from starting. Null after a successful start. */
-  let startupError: string | null = null;
+  let startupError: Message | null = null;
 
   const { window, desktop } = deps;
   const postToCore = (message: MessageToCore): void => core?.postMessage(message);
-  const createUnavailableFailure = (): RequestFailure =>
-    startupError === null
-      ? createIpcFailure("unavailable", "request/core-stopped", {})
-      : createIpcFailure("unavailable", "request/core-not-started", { problem: startupError });
+  const createUnavailableFailure = (): RequestFailure => {
+    const failure = createIpcFailure("unavailable", "request/core-stopped", {});
+    return { ...failure, sentence: startupError ?? failure.sentence };
+  };
 
   function sendCoreRequest(name: RequestName, argument: unknown): Promise<unknown> {
     if (core === null) return Promise.resolve(createUnavailableFailure());
@@ -104,7 +105,7 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
         return initializeDesktop();
       case "failed":
         console.error(message.problem);
-        startupError = message.problem;
+        startupError = message.sentence ?? createMessage("request/core-not-started", { problem: message.problem });
         core?.kill();
         return;
       case "reply":

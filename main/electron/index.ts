@@ -3,7 +3,7 @@ import { app, powerMonitor } from "electron";
 import { version } from "../../package.json";
 import { findCliCommand } from "../cli/commands";
 import { findDataDirectory } from "../store/data-directory";
-import { findNewerFormatFile } from "../store/newer-data";
+import { findNewerFormat } from "../store/directory-format";
 import { switchToTemporaryUserData, exitOnNewerDataFormat } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
 import { forkCore, startCoreProcess } from "./core-host";
@@ -31,7 +31,7 @@ const command = findCliCommand(
   app.isPackaged,
 );
 const dataDirectory = app.getPath("userData");
-const newerDataError = findNewerFormatFile(dataDirectory);
+const newerDataError = findNewerFormat(dataDirectory);
 if (newerDataError !== null) switchToTemporaryUserData();
 if (command !== null) runWithoutWindow(join(buildDirectory, "main", "cli.cjs"), command, dataDirectory);
 else if (newerDataError !== null) void exitOnNewerDataFormat(newerDataError.sentence);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import Store from "electron-store";
-import { currentFormatVersion, isRecord, readFormatVersion } from "../files/format-version";
+import { isRecord } from "../files/format-version";
 import type { WindowBounds } from "./window-bounds";
 
 /** Persists the window's size and position across restarts. */
@@ -13,11 +13,11 @@ export interface WindowBoundsStore {
   noteTrayNoticeSeen(): void;
 }
 
-type StoredWindow = Partial<Record<"format" | "place" | "hasSeenTrayNotice", unknown>>;
+type StoredWindow = Partial<Record<"place" | "hasSeenTrayNotice", unknown>>;
 
 /**
  * Opens window.json, which stores the window's size and position. The file is written with electron-store, which (as of
- * 11.0.2) throws on an unreadable file and ignores a full disk. Store important data with `openJsonDocument` instead.
+ * 11.0.2) throws on an unreadable file and ignores a full disk. Important data belongs in the state database.
  */
 export function openWindowStore(directory: string): WindowBoundsStore {
   const open = (): Store<StoredWindow> =>
@@ -34,20 +34,17 @@ export function openWindowStore(directory: string): WindowBoundsStore {
       return {};
     }
   }
-  function update(change: (stored: StoredWindow) => StoredWindow): void {
+  function update(change: StoredWindow): void {
     try {
-      const store = open();
-      const stored = store.store;
-      if (readFormatVersion(stored) <= currentFormatVersion)
-        store.set({ format: currentFormatVersion, ...change(stored) });
+      open().set(change);
     } catch (error) {
       console.error(`The window position could not be saved: ${(error as Error).message}`);
     }
   }
   return {
     read: () => read().place,
-    write: (bounds) => update(({ place: before }) => ({ place: { ...(isRecord(before) && before), ...bounds } })),
+    write: (bounds) => update({ place: bounds }),
     hasSeenTrayNotice: () => read().hasSeenTrayNotice === true,
-    noteTrayNoticeSeen: () => update(() => ({ hasSeenTrayNotice: true })),
+    noteTrayNoticeSeen: () => update({ hasSeenTrayNotice: true }),
   };
 }

@@ -5,7 +5,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { applyHostImportDiff, diffImportedHosts, keepWorkingLogins, type HostImportDiff } from "./compare-hosts";
 import type { ParsedHosts } from "./parse-result";
 import type { HostFileImportResult, ImportChoices } from "./read-hosts";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { RequestError } from "../ipc/dispatch";
 
 export interface HostImportService {
@@ -24,7 +24,7 @@ export interface HostImportService {
 }
 
 export interface HostImportDeps {
-  readonly hosts: JsonDocument<ImportedHost[]>;
+  readonly hosts: StoredDocument<ImportedHost[]>;
   readonly clusters: () => readonly Cluster[];
   readonly choosePath: (isFolder: boolean) => Promise<string | null>;
   readonly read: (path: string, choices: ImportChoices) => Promise<HostFileImportResult>;

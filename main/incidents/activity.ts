@@ -1,17 +1,13 @@
 // An incident's own copy of the activity around it, which outlives the eight days of the record.
-import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { z } from "zod";
 import { activityRetentionMs } from "../../contract/model/activity";
-import { type ActivityReport, activityReportSchema } from "../../contract/model/activity-report";
+import type { ActivityReport } from "../../contract/model/activity-report";
 import { type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
 import { type ActivityReportSources, readActivityReport } from "../load/activity-report";
 import type { Services } from "../services";
-import { type JsonDocument, openJsonDocument } from "../store/durable-file";
-import { type GroupedIncident, groupIncidents, parseIncidentId } from "./group";
+import { type GroupedIncident, groupIncidents } from "./group";
 import { type IncidentSources, readClusterPasts } from "./read-pasts";
 
-type CopyDeps = ActivityReportSources & Pick<Services, "getDataPath" | "corruptionHandling">;
+type CopyDeps = ActivityReportSources & Pick<Services, "incidentActivity">;
 type CopyingDeps = CopyDeps & IncidentSources & Pick<Services, "debugLog">;
 
 const hourMs = 3_600_000;
@@ -19,21 +15,12 @@ const leadMs = hourMs / 2;
 const aftermathMs = 5 * 60_000;
 /** The copy of a longer incident ends here, so that it is made before its beginning expires. */
 const maxCopiedMs = 24 * hourMs;
-/** As long as the events from which an incident is derived. */
-const copyRetentionMs = 400 * 24 * hourMs;
 
-const copySchema = z.object({ report: activityReportSchema.nullable() });
-
-function getCopyDirectory({ getDataPath }: Pick<CopyDeps, "getDataPath">, clusterId: string): string {
-  return join(getDataPath("incident-activity"), Buffer.from(clusterId).toString("hex"));
-}
-
-function getCopyPath(deps: CopyDeps, { incidentId, parts }: GroupedIncident): string {
-  return join(getCopyDirectory(deps, parts[0].cluster.clusterId), `${incidentId}.json`);
-}
-
-function openCopy(deps: CopyDeps, incident: GroupedIncident): JsonDocument<z.infer<typeof copySchema>> {
-  return openJsonDocument(getCopyPath(deps, incident), copySchema, { report: null }, deps.corruptionHandling);
+function findCopy(
+  { incidentActivity }: CopyDeps,
+  { incidentId, parts }: GroupedIncident,
+): Promise<ActivityReport | null> {
+  return incidentActivity.find(parts[0].cluster.clusterId, incidentId);
 }
 
 function getCopiedPeriod({ fromMs, untilMs }: GroupedIncident): TimeInterval {
@@ -71,29 +58,18 @@ export async function compareIncidentActivity(
 }
 
 export async function readIncidentActivity(deps: CopyDeps, incident: GroupedIncident): Promise<ActivityReport | null> {
-  const copy = existsSync(getCopyPath(deps, incident)) ? openCopy(deps, incident).read().report : null;
+  const copy = await findCopy(deps, incident);
   return copy ?? compareIncidentActivity(deps, incident);
 }
 
 /** Saves the copy of an incident that is over, unless it has one. */
 export async function copyIncidentActivity(deps: CopyDeps, incident: GroupedIncident): Promise<void> {
   const isOver = deps.clock.nowMs() > getCopiedPeriod(incident).untilMs + 2 * aftermathMs;
-  if (!isOver || existsSync(getCopyPath(deps, incident))) return;
+  if (!isOver || (await findCopy(deps, incident)) !== null) return;
   const report = await compareIncidentActivity(deps, incident);
   if (report === null) return;
-  await openCopy(deps, incident).write({ report });
-  deleteCopiesBefore(getCopyDirectory(deps, incident.parts[0].cluster.clusterId), incident.fromMs - copyRetentionMs);
-}
-
-function deleteCopiesBefore(directory: string, beforeMs: number): void {
-  for (const name of readdirSync(directory)) {
-    const parsed = parseIncidentId(name.split(".")[0] ?? "");
-    if (parsed !== null && parsed.atMs < beforeMs) rmSync(join(directory, name), { force: true });
-  }
-}
-
-export function forgetIncidentActivity(deps: Pick<CopyDeps, "getDataPath">, clusterId: string): void {
-  rmSync(getCopyDirectory(deps, clusterId), { recursive: true, force: true });
+  const { incidentId, fromMs, parts } = incident;
+  await deps.incidentActivity.save({ clusterId: parts[0].cluster.clusterId, incidentId, fromMs, report });
 }
 
 /**

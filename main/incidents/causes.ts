@@ -2,7 +2,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { listExitedMembers, selectExitCauseLines } from "../../contract/logic/exit-cause";
 import { getFindingCause, getFindingMessage, isServerFailure } from "../../contract/logic/findings";
 import { nameOutage } from "../../contract/logic/statements/incident";
-import { isRunSideEffect, listFindingSpans } from "../../contract/logic/timeline";
+import { listFindingSpans } from "../../contract/logic/timeline";
 import { hasFindingTrait } from "../../contract/logic/traits";
 import { formatNameList } from "../../contract/logic/verdicts";
 import { getDiagnosis, isProved, quoteCause } from "../../contract/logic/diagnoses";
@@ -26,7 +26,7 @@ export function listFailures({ history, outage }: IncidentPart): readonly Findin
   const isLaterStop = ({ finding, fromMs }: { finding: Finding; fromMs: number }): boolean =>
     finding.kind === "stopped" && outage.severity !== "takeover" && outage.end === "over" && fromMs >= outage.untilMs;
   return listFindingSpans({ episodes: history.episodes.filter((one) => intervalsOverlap(one, start)) })
-    .filter((span) => isServerFailure(span.finding) && !isRunSideEffect(span, outage.runs) && !isLaterStop(span))
+    .filter((span) => isServerFailure(span.finding) && !span.wasExplainedByRun && !isLaterStop(span))
     .map(({ finding, fromMs }) => ({ ...finding, firstSeenAt: fromMs }))
     .toSorted((one, other) => Number(isOldFailure(outage, one)) - Number(isOldFailure(outage, other)));
 }

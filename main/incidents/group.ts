@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type ClusterOutage, listClusterOutages } from "../../contract/logic/outages";
 import { type ClusterHostsAndDependencies, findRelatedClusters } from "../../contract/logic/platform";
-import { isRunSideEffect, listFindingSpans } from "../../contract/logic/timeline";
+import { listFindingSpans } from "../../contract/logic/timeline";
 import type { Assessment } from "../../contract/model/assessment";
 import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
 import type { IncidentRecord } from "../../contract/model/history/incident";
@@ -90,7 +90,7 @@ function isAffectedBy(past: ClusterPast, part: IncidentPart): boolean {
         span.finding.code.startsWith(`${past.cluster.engine}/`) &&
         span.fromMs >= fromMs &&
         span.fromMs <= untilMs &&
-        !isRunSideEffect(span, past.runs),
+        !span.wasExplainedByRun,
     )
   );
 }

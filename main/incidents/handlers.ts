@@ -3,14 +3,14 @@ import { getLocalTimeZone } from "../../contract/i18n/time-zone";
 import { hideQuotedCommands, listSavedCommands } from "../../contract/logic/custom-commands";
 import { maxAftermathMs } from "../../contract/logic/outages";
 import { redact, redactAll } from "../../contract/logic/redact";
-import { forgetIncidentActivity, readIncidentActivity } from "./activity";
+import { readIncidentActivity } from "./activity";
 import { readIncidentCharts } from "./charts";
 import { buildIncidentDetails, listHistoryProblems } from "./details";
 import { formatIncidentMarkdown } from "./export";
 import { groupIncidents } from "./group";
 import { listReplacedLeaders } from "./losses";
 import { summarizeIncident } from "./summary";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import { catalogues } from "../catalogue";
 import { requirePdfPrinter } from "../report/pdf-printer";
 import type { Services } from "../services";
@@ -21,13 +21,13 @@ import { createIncidentContext, readClusterPasts, readIncident, updateIncidentRe
 
 type IncidentHandlers = Pick<
   IpcRequestHandlers,
-  "incidents:list" | `incident:${"read" | "note" | "export"}` | "recovery:plan" | "cluster:forget"
+  "incidents:list" | `incident:${"read" | "note" | "export"}` | "recovery:plan"
 >;
 
 /** Creates the handlers for incidents. It extends planning, which is the last chance to measure what a rewind erases. */
 export function createIncidentHandlers(
   deps: Services,
-  others: Pick<IpcRequestHandlers, "logs:read" | "recovery:plan" | "cluster:forget">,
+  others: Pick<IpcRequestHandlers, "logs:read" | "recovery:plan">,
 ): IncidentHandlers {
   async function listSince(clusterId: string | null, fromMs: number) {
     const isChosen = (id: string): boolean => clusterId === null || id === clusterId;
@@ -75,10 +75,6 @@ export function createIncidentHandlers(
         incidents: redactAll(incidents.map((one) => summarizeIncident(createIncidentContext(deps, one)))),
         problems,
       };
-    },
-    "cluster:forget": async (request) => {
-      await others["cluster:forget"](request);
-      forgetIncidentActivity(deps, request.clusterId);
     },
     "incident:read": readDetails,
     "incident:note": async ({ incidentId, text, confirmsRedirect }) => {

@@ -1,7 +1,7 @@
 import type { AliasedLogin, Cluster, Login, SshLoginUpdate } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import type { ClusterChangeAuditEntry } from "../../contract/model/settings";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { RequestError } from "../ipc/dispatch";
 import type { ImportedHost } from "../../contract/model/hosts";
 
@@ -34,7 +34,7 @@ export function rejectConflictingLogin(saved: Login | undefined, typed: Login): 
  * RequestError if a host is not in `cluster` or if any recovery is in progress.
  */
 export async function updateSshLoginSettings(
-  inventory: JsonDocument<Cluster[]>,
+  inventory: StoredDocument<Cluster[]>,
   cluster: Cluster,
   { nodes, change }: { readonly nodes: readonly string[]; readonly change: SshLoginUpdate },
   refuseWhileRecovering: () => void,

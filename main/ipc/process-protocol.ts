@@ -1,3 +1,4 @@
+import type { Message } from "../../contract/i18n/message";
 import type { EventName, RequestName } from "../../contract/ipc/channel-names";
 import type { TrayAndAutostartStatus } from "../../contract/model/desktop";
 import type { KeyStorageState } from "../../contract/model/ssh/secrets";
@@ -41,7 +42,7 @@ export type MessageToCore =
 /** The messages that the core process sends to the Electron main process. */
 export type MessageToElectron =
   | { readonly kind: "started" }
-  | { readonly kind: "failed"; readonly problem: string }
+  | { readonly kind: "failed"; readonly problem: string; readonly sentence: Message | null }
   | { readonly kind: "reply"; readonly id: number; readonly reply: unknown }
   | { readonly kind: "event"; readonly name: EventName; readonly payload: unknown }
   | { readonly kind: "ask-shell"; readonly id: number; readonly ask: keyof ElectronRequests; readonly taken: unknown };

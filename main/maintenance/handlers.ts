@@ -4,7 +4,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { Maintenance } from "../../contract/model/maintenance";
 import { createMessage } from "../../contract/i18n/message";
 import type { ClusterChangeAuditEntry } from "../../contract/model/settings";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import { getOperatorName } from "../ipc/caller";
 import type { SharedFacts } from "../team/shared-facts";
@@ -14,7 +14,7 @@ export interface MaintenanceDeps {
   readonly clock: Clock;
   readonly operator: string;
   readonly facts: Pick<SharedFacts, "listMaintenance" | "shareMaintenance">;
-  readonly document: JsonDocument<Maintenance[]>;
+  readonly document: StoredDocument<Maintenance[]>;
   readonly clusters: () => readonly Cluster[];
   readonly latest: (clusterId: string) => Assessment | null;
   /** Writes a change to the audit log before it is applied. Throws if the write fails. */

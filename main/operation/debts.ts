@@ -1,4 +1,5 @@
 // What an operation has changed for its work, and must put back.
+import { z } from "zod";
 import { createMessage } from "../../contract/i18n/message";
 import { hasRoleTrait, isLeaderChange } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
@@ -6,12 +7,13 @@ import type { Note } from "../../contract/model/operation";
 import type { RunRecord } from "../../contract/model/recovery";
 import { wasStepSent } from "../recovery/journal/run-state";
 
-export interface Debt {
+export const debtSchema = z.object({
   /** A server to start, a role to return, or a setting of the cluster to reset for a server. */
-  readonly kind: "server" | "role" | "setting";
-  readonly clusterId: string;
-  readonly member: string;
-}
+  kind: z.enum(["server", "role", "setting"]),
+  clusterId: z.string(),
+  member: z.string(),
+});
+export type Debt = z.infer<typeof debtSchema>;
 
 export interface DebtEvidence {
   /** The operation's last change. Only what came later can settle a debt. */

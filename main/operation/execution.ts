@@ -1,11 +1,12 @@
 // The state of an operation in progress, and how it waits and fails.
 import { removeDuplicates } from "../../contract/logic/lists";
-import type { Note, Operation, OperationState } from "../../contract/model/operation";
+import type { Note, Operation } from "../../contract/model/operation";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Clock } from "../clock";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import { describeRecoveryError } from "../recovery/execute/check-step";
 import type { RecoveryRunner } from "../recovery/runner";
+import { decideEnd, type OperationRecord, type Outline } from "./record";
 import { findHalt, findOtherRun, type Purpose } from "./rules";
 
 export interface OperationDeps {
@@ -18,28 +19,19 @@ export interface OperationDeps {
   readonly refresh: (clusterId: string) => Promise<void>;
 }
 
-export interface Progress {
-  state: OperationState;
-  waitsFor: Note[];
-  /** Why it has stopped or paused. */
-  problems: Note[];
-}
-
 export interface Execution {
   readonly deps: OperationDeps;
-  readonly operationId: string;
   readonly kind: Operation["kind"];
+  /** Changed in place, and written by `save`. */
+  readonly record: OperationRecord;
+  /** The clusters on which no other operation may start, and whose other runs end this one. */
   readonly clusterIds: readonly string[];
   /** The reason that the journal gives for each run. */
   readonly runReason: string;
   /** When it was approved, or last continued. */
   readonly startedAt: number;
-  readonly expiresAt: number;
-  /** Changed in place, and written by `save`. */
-  readonly progress: Progress;
+  readonly outline: () => Outline;
   readonly write: () => Promise<void>;
-  /** Recognizes the runs of an earlier release, which store no operation. */
-  readonly isEarlierRun?: (run: RunRecord) => boolean;
   /** Set if a pause also stops the run in progress after its present step. */
   readonly stopsRunOnPause?: true;
 }
@@ -56,12 +48,17 @@ export async function save({ deps, write }: Execution): Promise<void> {
   await write();
 }
 
-export function isOwnRun({ operationId, isEarlierRun }: Execution, run: RunRecord): boolean {
-  return run.operationId === undefined ? isEarlierRun?.(run) === true : run.operationId === operationId;
+/** Sets the state in which the work has ended. It is stored by the next `save`. */
+export function conclude({ record, outline }: Execution): void {
+  record.state = decideEnd(record, outline());
+}
+
+export function isRunOf({ operationId, adoptedRunIds }: OperationRecord, run: RunRecord): boolean {
+  return run.operationId === operationId || adoptedRunIds?.includes(run.runId) === true;
 }
 
 export function listOwnRuns(execution: Execution, clusterId: string): readonly RunRecord[] {
-  return execution.deps.runner.runs(clusterId).filter((run) => isOwnRun(execution, run));
+  return execution.deps.runner.runs(clusterId).filter((run) => isRunOf(execution.record, run));
 }
 
 export function findRunOfOthers(
@@ -70,16 +67,16 @@ export function findRunOfOthers(
   sinceMs = execution.startedAt,
 ): RunRecord | undefined {
   const runs = execution.deps.runner.listStoredRuns().filter(({ clusterId }) => clusterIds.includes(clusterId));
-  return findOtherRun(runs, (run) => isOwnRun(execution, run), sinceMs);
+  return findOtherRun(runs, (run) => isRunOf(execution.record, run), sinceMs);
 }
 
 export function explainHalt(execution: Execution, purpose: Purpose): readonly Note[] | null {
-  const { deps, progress, expiresAt } = execution;
+  const { deps, record } = execution;
   return findHalt(purpose, {
-    state: progress.state,
-    hasFailed: progress.problems.length > 0,
+    state: record.state,
+    hasFailed: record.problems.length > 0,
     otherRun: findRunOfOthers(execution),
-    expiresAt,
+    expiresAt: record.expiresAt,
     nowMs: deps.clock.nowMs(),
   });
 }
@@ -96,13 +93,13 @@ export function describeFailure(error: unknown): readonly Note[] {
 }
 
 /** Records a failure of `work`, which stops the operation, and lets the caller go on to clean up. Returns true if there was none. */
-export async function attempt({ deps, progress }: Execution, work: () => unknown): Promise<boolean> {
+export async function attempt({ deps, record }: Execution, work: () => unknown): Promise<boolean> {
   try {
     await work();
     return true;
   } catch (error) {
     deps.closing.throwIfAborted();
-    progress.problems = removeDuplicates([...progress.problems, ...describeFailure(error)]);
+    record.problems = removeDuplicates([...record.problems, ...describeFailure(error)]);
     return false;
   }
 }
@@ -134,11 +131,11 @@ export async function waitUntilClear(
   purpose: Purpose,
   check: () => Promise<Obstacle | null>,
 ): Promise<void> {
-  const { deps, progress } = execution;
+  const { deps, record } = execution;
   const sinceMs = new Map<number, number>();
   let shown: readonly Note[] = [];
   const show = (notes: readonly Note[]): void => {
-    progress.waitsFor = [...progress.waitsFor.filter((one) => !shown.includes(one)), ...notes];
+    record.waitsFor = [...record.waitsFor.filter((one) => !shown.includes(one)), ...notes];
     shown = notes;
   };
   try {

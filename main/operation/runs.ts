@@ -76,12 +76,12 @@ async function planAndRun(execution: Execution, request: RunRequest): Promise<At
 }
 
 async function approvePlan(execution: Execution, { purpose, rehearsal }: RunRequest, plan: Plan): Promise<RunRecord> {
-  const { deps, operationId, runReason, progress } = execution;
+  const { deps, runReason, record } = execution;
   throwIfHalted(execution, purpose);
   const typed = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
-  const parent = { operationId, ...(rehearsal && { rehearsal }) };
+  const parent = { operationId: record.operationId, ...(rehearsal && { rehearsal }) };
   const run = await deps.runner.approve(plan.planId, plan.fingerprint, typed, runReason, parent);
-  if (progress.state === "pausing") stopRunsForPause(execution);
+  if (record.state === "pausing") stopRunsForPause(execution);
   return run;
 }
 

@@ -20,7 +20,7 @@ import { runToSuccess } from "./runs";
 import { checkInSync, describeAbsence, listOffers, listServers } from "./servers";
 import { composeRestoration, composeStart } from "./start-servers";
 import type { SecondHalf } from "./stop-servers";
-import { listApprovedOutages, listHostsBehind, type DataMount, type StoppedServers } from "./store";
+import { listApprovedOutages, listHostsBehind, type DataMount, type StoppedServers } from "./record";
 import { listWindowHosts } from "./take-out";
 import type { Note } from "../../contract/model/operation";
 import { toNotes } from "../../contract/logic/operation";
@@ -160,9 +160,9 @@ async function sortHalves(
   execution: PatchExecution,
   { clusterId, at, halves, isInherited }: StoppedServers,
 ): Promise<Readonly<Record<"due" | "outdated", SecondHalf[]>>> {
-  const { deps, expiresAt } = execution;
+  const { deps, patch } = execution;
   const isCurrent =
-    !isInherited && deps.clock.nowMs() <= expiresAt && findRunOfOthers(execution, [clusterId], at) === undefined;
+    !isInherited && deps.clock.nowMs() <= patch.expiresAt && findRunOfOthers(execution, [clusterId], at) === undefined;
   if (isCurrent) return { due: halves, outdated: [] };
   const { engine, snapshot } = await viewCluster(deps, clusterId);
   const running = listServers(engine, snapshot).flatMap(({ member, state }) => (state === "running" ? member : []));

@@ -7,13 +7,14 @@ import { createSharedHandlerFunctions } from "../inventory/request-helpers";
 import { getOperatorName } from "../ipc/caller";
 import { RequestError } from "../ipc/dispatch";
 import { refuse } from "../operation/controller";
+import { createRecord } from "../operation/record";
 import type { LossScene } from "../readiness/loss";
-import { hasMisplacedReboot, splitOffReboot } from "../recovery/plan/custom-command";
+import { hasMisplacedReboot, splitOffReboot } from "./command-steps";
 import type { PatchDeps } from "./deps";
 import { digestSetup, listFaults } from "./gates";
 import type { ApprovedLimits } from "./plan";
 import { listClustersOn } from "./read";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 export function requireServersOn({ inventory }: PatchDeps, nodes: readonly string[]): void {
   const known = new Set(inventory.read().flatMap(({ members }) => members.map(({ node }) => node)));
@@ -50,25 +51,25 @@ export function buildPatch(
   scene: LossScene,
 ): StoredPatch {
   const nodes = waves.flatMap(({ hosts }) => hosts.map(({ node }) => node));
+  const clusters = listClustersOn(deps.inventory.read(), nodes);
   const known = listFaults(scene).filter(({ downOn = "" }) => !nodes.includes(downOn));
   return {
-    patchId: randomUUID(),
-    state: "running",
+    ...createRecord({
+      operationId: randomUUID(),
+      clusterIds: clusters.map(({ clusterId }) => clusterId),
+      operator: getOperatorName(deps.operator),
+      reason: "",
+      approvedAt: deps.clock.nowMs(),
+    }),
     work,
-    operator: getOperatorName(deps.operator),
-    reason: "",
-    approvedAt: deps.clock.nowMs(),
-    updatedAt: deps.clock.nowMs(),
     waves,
     hosts: nodes.map((node) => ({ node, state: "waiting", before: null, after: null })),
     leftOut,
     interruptions: [],
-    waitsFor: [],
-    problems: [],
     remains: [],
     limits,
     knownFaults: known.map(({ key }) => key),
-    setup: digestSetup(listClustersOn(deps.inventory.read(), nodes)),
+    setup: digestSetup(clusters),
     stopped: [],
     draining: [],
     formerLeaders: [],
@@ -77,11 +78,11 @@ export function buildPatch(
   };
 }
 
-export function audit(deps: PatchDeps, { patchId, hosts }: StoredPatch, after: string): void {
+export function audit(deps: PatchDeps, { operationId, hosts }: StoredPatch, after: string): void {
   const { note } = createSharedHandlerFunctions(deps);
   for (const { name } of listClustersOn(
     deps.inventory.read(),
     hosts.map(({ node }) => node),
   ))
-    note(name, name, [{ name: `patch ${patchId.slice(0, 8)}`, before: null, after }]);
+    note(name, name, [{ name: `patch ${operationId.slice(0, 8)}`, before: null, after }]);
 }

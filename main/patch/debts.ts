@@ -2,7 +2,7 @@
 import { isActive, isUnfinished } from "../../contract/logic/operation";
 import type { Debt } from "../operation/debts";
 import { restorationPart, type SecondHalf } from "./stop-servers";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 type Ledger = Pick<StoredPatch, "stopped" | "draining" | "formerLeaders">;
 

@@ -15,7 +15,7 @@ import { type PatchExecution } from "./execution";
 import { describeFinding, isOutage, listHarms } from "./harm";
 import { listAffectedClusters, listClustersOn, readScene, viewCluster } from "./read";
 import { checkInSync } from "./servers";
-import { listApprovedOutages } from "./store";
+import { listApprovedOutages } from "./record";
 import { toNotes } from "../../contract/logic/operation";
 
 export interface Fault {

@@ -4,7 +4,7 @@ import { mergePartialRecoveryPlans } from "../engine/api/plan-parts";
 import type { Step } from "../engine/api/recovery";
 import { hostActions } from "../recovery/host-scope";
 import type { ComposedRecovery } from "../recovery/plan/composed";
-import { adminPath, buildCommandStep, buildRebootStep } from "../recovery/plan/custom-command";
+import { adminPath, buildCommandStep, buildRebootStep } from "./command-steps";
 
 export interface HostTask {
   readonly state: "command" | "rebooting";

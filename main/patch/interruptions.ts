@@ -13,7 +13,7 @@ import { recordInterruption, startSampledRun } from "../client-check/interruptio
 import type { PatchDeps } from "./deps";
 import type { PatchExecution } from "./execution";
 import type { ClusterView } from "./read";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 /** A stop ends with the process, and the elections that it causes can go on. */
 const electionWaitMs = 30_000;

@@ -11,7 +11,7 @@ import { readOnHost } from "../engine/shared/start/server-files/read";
 import { createOnDemandReader } from "../load/server-load";
 import type { PatchDeps } from "./deps";
 import { describeOwner, type ClusterView } from "./read";
-import type { DataMount, StoppedServers } from "./store";
+import type { DataMount, StoppedServers } from "./record";
 
 export async function readDataMounts(
   deps: PatchDeps,

@@ -3,28 +3,34 @@ import { isActive, isUnfinished } from "../../contract/logic/operation";
 import { findTakeOut } from "../../contract/logic/patch";
 import type { PatchRun } from "../../contract/model/patch";
 import { refuse } from "../operation/controller";
+import { reopenRecord } from "../operation/record";
 import type { LossScene } from "../readiness/loss";
 import { audit, buildPatch, buildTakeOut, requireServersOn } from "./build";
-import type { PatchController } from "./controller";
 import type { PatchDeps } from "./deps";
 import { listNodes } from "./execution";
 import { listFaults, type Fault } from "./gates";
 import { listAffectedClusters, listClustersOn, readScene } from "./read";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 /** The ways in which a patch that is not running goes on. */
 export interface Reopening {
-  find(patchId: string): StoredPatch;
   resume(patchId: string, change: { lastStartAt?: number | undefined; forMs?: number | undefined }): Promise<PatchRun>;
   returnHost(node: string, returnsRoles: boolean): Promise<PatchRun>;
   abandon(patchId: string, returnsRoles: boolean): Promise<PatchRun>;
 }
 
-export function createReopening(deps: PatchDeps, controller: PatchController): Reopening {
+interface PatchStarter {
+  list(): readonly StoredPatch[];
+  toRun(patch: StoredPatch): PatchRun;
+  start(patch: StoredPatch): Promise<PatchRun>;
+}
+
+export function createReopening(deps: PatchDeps, controller: PatchStarter): Reopening {
   const readAffected = (nodes: readonly string[]): Promise<LossScene> =>
     readScene(deps, listAffectedClusters(deps.inventory.read(), nodes));
-  const find: Reopening["find"] = (patchId) =>
-    controller.list().find((one) => one.patchId === patchId) ?? refuse(createMessage("patch/unknown", { id: patchId }));
+  const find = (patchId: string): StoredPatch =>
+    controller.list().find((one) => one.operationId === patchId) ??
+    refuse(createMessage("patch/unknown", { id: patchId }));
   /** A boot may have ended the take-out, which then still has its window and its roles. */
   const findToReturn = (node: string): StoredPatch | undefined =>
     findTakeOut(controller.list(), node) ??
@@ -32,7 +38,6 @@ export function createReopening(deps: PatchDeps, controller: PatchController): R
       .list()
       .findLast(({ endedBy, isOwing, hosts }) => endedBy === "start" && isOwing && hosts[0]?.node === node);
   return {
-    find,
     resume: async (patchId, { lastStartAt, forMs }) => {
       const scene = await readAffected(listNodes(find(patchId)));
       const patch = find(patchId);
@@ -90,5 +95,5 @@ function reopen(patch: StoredPatch, scene: LossScene): StoredPatch {
       .some(({ message: { code, facts } }) => code === message.code || (crashed && facts["member"] === crashed));
   const seen = listFaults(scene).filter((one) => one.downOn === undefined && wasSeen(one));
   const knownFaults = [...patch.knownFaults, ...seen.map(({ key }) => key)];
-  return { ...patch, state: "running", endedBy: undefined, isOwing: undefined, problems: [], knownFaults };
+  return { ...reopenRecord(patch), isOwing: undefined, knownFaults };
 }

@@ -5,9 +5,18 @@ import { toNotes } from "../../contract/logic/operation";
 import { describePatchRun } from "../../contract/logic/patch";
 import { hideQuotedOutput } from "../../contract/logic/restrict-runs";
 import type { Note } from "../../contract/model/operation";
-import type { HostProgress, PatchRun } from "../../contract/model/patch";
+import type { HostProgress } from "../../contract/model/patch";
 import type { RunRecord } from "../../contract/model/recovery";
-import { attempt, explainHalt, Halt, listOwnRuns, patienceMs, save, waitUntilClear } from "../operation/execution";
+import {
+  attempt,
+  conclude,
+  explainHalt,
+  Halt,
+  listOwnRuns,
+  patienceMs,
+  save,
+  waitUntilClear,
+} from "../operation/execution";
 import { acknowledge } from "../operation/runs";
 import { findPlatformGraph } from "../platform/graph";
 import { getHostScopeId } from "../recovery/host-scope";
@@ -21,7 +30,7 @@ import { returnLeaders } from "./move-leaders";
 import { listClustersOn, readVersions, viewCluster } from "./read";
 import { describeFailedRun } from "./runs";
 import { listServers } from "./servers";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 import { openWindows, takeOut } from "./take-out";
 import { listOpenTasks, workOnHost } from "./work-on-host";
 
@@ -37,7 +46,7 @@ export async function runPatch(execution: PatchExecution): Promise<void> {
     if (await shouldReturnRoles(execution)) await returnLeaders(execution);
   });
   await attempt(execution, async () => (patch.remains = await reviewRoles(execution)));
-  conclude(execution);
+  concludePatch(execution);
   await save(execution);
   if (patch.state === "stopped") notifyOfStop(execution);
 }
@@ -55,10 +64,10 @@ async function shouldReturnRoles(execution: PatchExecution): Promise<boolean> {
   return explainHalt(execution, "return") === null && (await checkClusters(execution, listNodes(patch))) === null;
 }
 
-function conclude(execution: PatchExecution): void {
+function concludePatch(execution: PatchExecution): void {
   const { patch } = execution;
   const isOwing = listDebts(patch).length > 0;
-  patch.state = decideState(execution);
+  conclude(execution);
   if (patch.state === "paused" && isTooLate(execution))
     patch.problems = toNotes("", [createMessage("patch/too-late", { at: patch.work.lastStartAt ?? 0 })]);
   if (patch.state === "replaced" && isOwing) patch.isOwing = true;
@@ -208,13 +217,6 @@ async function reviewRoles({ deps, patch }: PatchExecution): Promise<Note[]> {
       notes.push(...toNotes(cluster.name, [createMessage("operation/owes.role", { member: former.member })]));
   }
   return notes;
-}
-
-function decideState({ patch }: PatchExecution): PatchRun["state"] {
-  if (patch.endedBy === "abandonment") return "replaced";
-  if (patch.problems.length > 0) return "stopped";
-  if (patch.hosts.some(({ state }) => state === "out")) return "out";
-  return patch.state === "running" && patch.hosts.every(({ state }) => state === "done") ? "done" : "paused";
 }
 
 /** This is a notice and no page. Whatever needs a person is a finding, now that the windows have ended. */

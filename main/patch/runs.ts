@@ -7,7 +7,7 @@ import { Halt, patienceMs, type Obstacle } from "../operation/execution";
 import { acknowledge, runWhenReady, type RunRequest } from "../operation/runs";
 import type { PatchExecution } from "./execution";
 import { listDataRisks, listLastingHarms } from "./harm";
-import type { StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 type PatchRunRequest = Omit<RunRequest, "review">;
 

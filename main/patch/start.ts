@@ -2,24 +2,21 @@
 import { randomUUID } from "node:crypto";
 import { createMessage } from "../../contract/i18n/message";
 import { computeApprovalMs } from "../../contract/logic/patch";
-import { redactAll } from "../../contract/logic/redact";
 import type { PatchPlan } from "../../contract/model/patch";
 import { createSharedHandlerFunctions } from "../inventory/request-helpers";
 import { getOperatorName } from "../ipc/caller";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
-import { refuse, type OperationKind } from "../operation/controller";
+import { refuse } from "../operation/controller";
 import { audit, buildPatch, buildTakeOut, checkWork, requireServersOn } from "./build";
 import { takeReadings, tryHosts, type PatchFacts } from "./collect";
 import { createPatchController, type PatchController } from "./controller";
 import { inheritDebts } from "./debts";
 import type { PatchDeps } from "./deps";
 import { listNodes } from "./execution";
-import { describeOperation } from "./operation";
 import type { PatchChoices } from "./plan";
 import { listClustersOn } from "./read";
-import { createReopening, type Reopening } from "./reopen";
 import { draftWithRetries } from "./retry-hosts";
-import { openPatchStore, type StoredPatch } from "./store";
+import type { StoredPatch } from "./record";
 
 export interface Patching extends Pick<PatchController, "resumeInterrupted"> {
   readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `patch:${string}`>>;
@@ -30,11 +27,9 @@ const planTtlMs = 15 * 60_000;
 export function startPatching(services: Omit<PatchDeps, "getCluster">): Patching {
   const { getCluster } = createSharedHandlerFunctions(services);
   const deps: PatchDeps = { ...services, getCluster };
-  const controller = createPatchController(deps, openPatchStore(deps));
-  const reopening = createReopening(deps, controller);
-  deps.operations.register(createPatchKind(deps, controller, reopening));
+  const controller = createPatchController(deps);
   return {
-    requests: { ...createPlanHandlers(deps, controller), ...createRunHandlers(deps, controller, reopening) },
+    requests: { ...createPlanHandlers(deps, controller), ...createRunHandlers(controller) },
     resumeInterrupted: () => controller.resumeInterrupted(),
   };
 }
@@ -84,48 +79,24 @@ function createPlanHandlers(deps: PatchDeps, controller: PatchController): Pick<
         reason,
         operator: getOperatorName(deps.operator),
         approvedAt,
-        approvalMs: computeApprovalMs(patch.work, approvedAt),
+        expiresAt: approvedAt + computeApprovalMs(patch.work, approvedAt),
       });
-      await controller.replaceEarlier(patch);
+      await controller.replaceEarlier({ ...patch, clusterIds });
       return run;
     },
   };
 }
 
-function createPatchKind(deps: PatchDeps, controller: PatchController, reopening: Reopening): OperationKind {
-  return {
-    list: () =>
-      controller.list().map((patch) => {
-        const nodes = listNodes(patch);
-        const own = deps.inventory.read().filter(({ members }) => members.some(({ node }) => nodes.includes(node)));
-        const clusterIds = own.map(({ clusterId }) => clusterId);
-        return redactAll(
-          describeOperation(patch, { clusterIds, owes: controller.listOwed(patch), nowMs: deps.clock.nowMs() }),
-        );
-      }),
-    continue: (patchId) => {
-      const { work, hosts } = reopening.find(patchId);
-      return work.outForMs === null ? reopening.resume(patchId, {}) : reopening.returnHost(hosts[0]?.node ?? "", true);
-    },
-    abandon: (patchId, returnsRoles) => reopening.abandon(patchId, returnsRoles),
-    saveSettled: () => controller.saveSettled(),
-  };
-}
-
-function createRunHandlers(
-  deps: PatchDeps,
-  controller: PatchController,
-  reopening: Reopening,
-): Omit<Patching["requests"], PlanRequestName> {
+function createRunHandlers(controller: PatchController): Omit<Patching["requests"], PlanRequestName> {
+  const { reopening } = controller;
   return {
     "patch:list": ({ patchId }) =>
       Promise.resolve(
         controller
           .list()
-          .filter((one) => one.patchId.startsWith(patchId ?? ""))
+          .filter((one) => one.operationId.startsWith(patchId ?? ""))
           .map((one) => controller.toRun(one)),
       ),
-    "patch:pause": async ({ patchId }) => deps.operations.pause(reopening.find(patchId).patchId),
     "patch:continue": ({ patchId, ...change }) => reopening.resume(patchId, change),
     "patch:return": ({ node, returnsRoles }) => reopening.returnHost(node, returnsRoles),
   };

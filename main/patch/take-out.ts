@@ -12,7 +12,7 @@ import { findPackageLockHolder, listClustersOn, listMembersOn, readVersions, vie
 import { findUnapprovedHarm, runToSuccess } from "./runs";
 import { listOpenActions, listServers } from "./servers";
 import { composeStop, type SecondHalf, type StopRequest } from "./stop-servers";
-import { listApprovedOutages, listHostsBehind, type DataMount } from "./store";
+import { listApprovedOutages, listHostsBehind, type DataMount } from "./record";
 import { tryRestart } from "./trials";
 import { toNotes } from "../../contract/logic/operation";
 

@@ -7,12 +7,13 @@ import type { Monitor } from "../monitor/monitor";
 import type { PlatformCircumstances } from "../problems/circumstances";
 import { findServiceFault, measureAbsence } from "../problems/service-fault";
 import type { LocalServices } from "../services";
-import type { PlatformStore } from "./store";
+import type { PlannedStops } from "./stop-store";
 import { findPlatformGraph } from "./graph";
 import { applyPollToStop } from "./planned-stops";
 
 interface PlatformDeps extends Pick<LocalServices, "inventory" | "core"> {
-  readonly platforms: PlatformStore;
+  readonly plannedStops: PlannedStops;
+  readonly findPlatformRun: (clusterId: string) => PlatformRun | null;
   readonly monitor: Pick<Monitor, "latest" | "refresh">;
   readonly isRecovering: (clusterId: string) => boolean;
 }
@@ -23,10 +24,9 @@ export async function readPlatformCircumstances(
   deps: PlatformDeps,
   polled: Assessment,
 ): Promise<PlatformCircumstances> {
-  const { platforms } = deps;
   const { clusterId } = polled;
   const related = await readRelatedClusters(deps, polled);
-  const run = platforms.findRun(clusterId);
+  const run = deps.findPlatformRun(clusterId);
   const isChanging = run !== null && isBeingChanged(run, clusterId);
   const stop = updateStop(deps, polled, isChanging);
   return {
@@ -36,25 +36,25 @@ export async function readPlatformCircumstances(
   };
 }
 
-function isAnyRequiredStopped({ inventory, platforms }: PlatformDeps, clusterId: string): boolean {
+function isAnyRequiredStopped({ inventory, plannedStops }: PlatformDeps, clusterId: string): boolean {
   return findPlatformGraph(inventory.read(), clusterId)
     .listRequired(clusterId)
-    .some((one) => (platforms.findStop(one.clusterId)?.members.length ?? 0) > 0);
+    .some((one) => (plannedStops.find(one.clusterId)?.members.length ?? 0) > 0);
 }
 
 function updateStop(
-  { platforms, isRecovering, core }: PlatformDeps,
+  { plannedStops, isRecovering, core }: PlatformDeps,
   polled: Assessment,
   isChanging: boolean,
 ): PlannedStop | undefined {
-  const stop = platforms.findStop(polled.clusterId);
+  const stop = plannedStops.find(polled.clusterId);
   if (stop === undefined || isRecovering(polled.clusterId)) return stop;
   if (polled.takenAt - polled.tookMs < (stop.endedAt ?? stop.at)) return stop;
   // The savepoints are needed until the platform's plan has submitted the jobs.
   if (isChanging && Object.keys(stop.savepoints).length > 0) return stop;
   const next = applyPollToStop(stop, polled);
   // A process that only reads cannot tell whether another one is still stopping the cluster.
-  if (core.mayRecover || stop.endedAt !== undefined) platforms.setStop(polled.clusterId, next);
+  if (core.mayRecover || stop.endedAt !== undefined) plannedStops.set(polled.clusterId, next);
   return next;
 }
 

@@ -1,12 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { defaultApprovalMs } from "../../contract/logic/operation";
 import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlatformDirection, PlatformPlan, PlatformRun } from "../../contract/model/platform";
 import type { PlanResponse } from "../../contract/model/recovery";
 import { addBackupsToPlan, type BackupServices } from "../backups/handlers";
-import type { PlatformStore } from "./store";
+import type { PlannedStops } from "./stop-store";
+import type { Ledger } from "../operation/ledger";
+import { createRecord } from "../operation/record";
 import type { SharedHandlerFunctions } from "../inventory/request-helpers";
 import { refuse, type OperationController } from "../operation/controller";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
@@ -14,25 +15,30 @@ import { getOperatorName } from "../ipc/caller";
 import { findPlatformGraph } from "./graph";
 import { listUnderlyingFindings } from "../problems/service-fault";
 import { planPlatform, type PlatformDeps } from "./plan";
-import { createPlatformKind } from "./operation";
-import { buildPlatformRun, runPlatformPlan, type PlatformExecution } from "./run";
+import { findLastPlatformRun, toPlatformRun, type PlatformRecord } from "./operation";
+import { listStages, runPlatformPlan, type PlatformExecution } from "./run";
 import type { Services } from "../services";
 
 type RequestName = Extract<keyof IpcRequestHandlers, `platform:${string}`>;
 
+interface PlatformServices extends BackupServices {
+  readonly plannedStops: PlannedStops;
+  readonly platforms: Ledger<PlatformRecord>;
+  readonly operations: OperationController;
+}
+
 export function createPlatformHandlers(
-  deps: BackupServices & { readonly platforms: PlatformStore; readonly operations: OperationController },
+  deps: PlatformServices,
   { getCluster, note }: SharedHandlerFunctions,
 ): Pick<IpcRequestHandlers, RequestName> {
   const { clock, runner, platforms, monitor, operations } = deps;
   const plans = new Map<string, PlatformPlan>();
-  operations.register(createPlatformKind(platforms, operations));
   const platformDeps: PlatformDeps = {
     nowMs: () => clock.nowMs(),
     newId: randomUUID,
     pause,
     runner,
-    platforms,
+    plannedStops: deps.plannedStops,
     poll: async (clusterId) => {
       const { name, nodes } = getCluster(clusterId);
       deps.access.retryNow(nodes.map(({ node }) => node));
@@ -40,7 +46,7 @@ export function createPlatformHandlers(
       return monitor.latest(clusterId) ?? refuse(createMessage("request/nothing-read-yet", { cluster: name }));
     },
     plan: async (clusterId, action, options) =>
-      addBackupsToPlan(deps, await runner.plan(getCluster(clusterId), action, "all", "", options)),
+      addBackupsToPlan(deps, await runner.plan(getCluster(clusterId), action, "all", options)),
   };
   /** A start ends an outage, so no other kind of operation holds it back. */
   const refuseWhileBusy = (
@@ -48,27 +54,27 @@ export function createPlatformHandlers(
     direction: PlatformDirection,
   ): void => operations.refuseWhileBusy(clusters, direction === "start" ? "platform" : undefined);
 
-  async function launch(plan: PlatformPlan, runReason: string): Promise<PlatformRun> {
-    const run = buildPlatformRun(plan, getOperatorName(deps.operator), clock.nowMs());
-    const started = structuredClone(run);
-    const execution: PlatformExecution = {
-      deps: operations.deps,
-      platform: platformDeps,
-      run,
-      operationId: run.platformRunId,
-      kind: "platform",
+  async function launch(plan: PlatformPlan, reason: string): Promise<PlatformRun> {
+    const approval = {
+      operationId: plan.planId,
       clusterIds: plan.stages.map(({ clusterId }) => clusterId),
-      runReason,
-      startedAt: run.approvedAt,
-      expiresAt: run.approvedAt + defaultApprovalMs,
-      progress: { state: "running", waitsFor: [], problems: [] },
-      write: () => Promise.resolve(platforms.setRun(run)),
+      operator: getOperatorName(deps.operator),
+      reason,
+      approvedAt: clock.nowMs(),
+    };
+    const record = { ...createRecord(approval), direction: plan.direction, stages: listStages(plan) };
+    const started = toPlatformRun(record);
+    const execution: PlatformExecution = {
+      ...platforms.createExecution(record),
+      record,
+      platform: platformDeps,
       stopsRunOnPause: true,
     };
     await operations.launch(execution, async () => {
       await runPlatformPlan(execution, plan);
-      if (deps.core.watch) for (const clusterId of execution.clusterIds) monitor.refreshSoon(clusterId);
+      if (deps.core.watch) for (const clusterId of record.clusterIds) monitor.refreshSoon(clusterId);
     });
+    await platforms.replaceEarlier(record);
     return started;
   }
 
@@ -98,8 +104,7 @@ export function createPlatformHandlers(
       plans.delete(planId);
       return launch(plan, reason);
     },
-    "platform:read": ({ clusterId }) => Promise.resolve(platforms.findRun(clusterId)),
-    "platform:halt": ({ platformRunId }) => operations.pause(platformRunId),
+    "platform:read": ({ clusterId }) => Promise.resolve(findLastPlatformRun(platforms, clusterId)),
   };
 }
 

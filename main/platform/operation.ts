@@ -1,21 +1,16 @@
 // Shows a platform's start or stop as an operation. What is left of one is planned again, so none is continued.
+import type { z } from "zod";
 import { createMessage } from "../../contract/i18n/message";
-import { defaultApprovalMs, isUnfinished, toNotes } from "../../contract/logic/operation";
-import type { Operation } from "../../contract/model/operation";
-import type { PlatformRun, StageProgress } from "../../contract/model/platform";
-import type { OperationController, OperationKind } from "../operation/controller";
-import type { Progress } from "../operation/execution";
-import type { PlatformStore } from "./store";
+import { isActive, toNotes } from "../../contract/logic/operation";
+import type { Note, Operation } from "../../contract/model/operation";
+import { platformRunSchema, type PlatformRun, type StageProgress } from "../../contract/model/platform";
+import type { Ledger, OperationKind } from "../operation/ledger";
+import { operationRecordSchema, type Outline } from "../operation/record";
 
-export function createPlatformKind(platforms: PlatformStore, operations: OperationController): OperationKind {
-  return {
-    list: () => platforms.listRuns().map((run) => describeRun(run, operations.findProgress(run.platformRunId))),
-    abandon: (operationId) => {
-      const run = platforms.listRuns().find(({ platformRunId }) => platformRunId === operationId);
-      if (run !== undefined) platforms.setRun({ ...run, isAbandoned: true });
-    },
-  };
-}
+const recordSchema = operationRecordSchema.extend(platformRunSchema.pick({ direction: true, stages: true }).shape);
+export type PlatformRecord = z.infer<typeof recordSchema>;
+
+export const platformKind: OperationKind<PlatformRecord> = { name: "platform", schema: recordSchema, outline };
 
 const partStages: Readonly<Record<StageProgress["state"], Operation["parts"][number]["stage"]>> = {
   waiting: "waiting",
@@ -27,35 +22,41 @@ const partStages: Readonly<Record<StageProgress["state"], Operation["parts"][num
   done: "done",
 };
 
-function describeRun(run: PlatformRun, progress: Progress | undefined): Operation {
-  const { stages, approvedAt } = run;
-  const state = decideState(run, progress);
-  const listNotes = (...states: readonly StageProgress["state"][]): Operation["problems"] =>
+/** A cluster that was skipped because another failed is no problem of its own. */
+function outline({ direction, stages, state }: PlatformRecord): Outline {
+  const listNotes = (...states: readonly StageProgress["state"][]): Note[] =>
     stages.filter((one) => states.includes(one.state)).flatMap(({ name, notes }) => toNotes(name, notes));
-  const abandonment: Operation["actions"] = isUnfinished({ state }) ? ["abandon"] : [];
+  const failures = listNotes("failed", "partly");
   return {
-    operationId: run.platformRunId,
-    kind: "platform",
-    title: createMessage(`platform/${run.direction}`),
-    clusterIds: stages.map(({ clusterId }) => clusterId),
-    state,
-    operator: run.operator,
-    approvedAt,
-    expiresAt: approvedAt + defaultApprovalMs,
+    title: createMessage(`platform/${direction}`),
     parts: stages.map((one) => ({
       name: one.name,
       state: createMessage(`platform/stage.${one.state}`),
       stage: partStages[one.state],
     })),
+    debts: [],
+    isComplete: stages.every((one) => one.state === "done"),
+    canContinue: false,
     waitsFor: listNotes("gate"),
-    problems: listNotes("failed", "partly"),
-    owes: [],
-    actions: state === "running" ? ["pause"] : abandonment,
+    problems: failures.length > 0 || state === "pausing" || state === "paused" ? failures : listNotes("skipped"),
   };
 }
 
-function decideState({ state, isAbandoned }: PlatformRun, progress: Progress | undefined): Operation["state"] {
-  if (isAbandoned) return "abandoned";
-  if (state === "running") return progress?.state ?? "running";
-  return state === "incomplete" ? "stopped" : state;
+export function toPlatformRun(record: PlatformRecord): PlatformRun {
+  const { operationId, direction, operator, approvedAt, stages, state } = record;
+  const ended = state === "done" || state === "interrupted" ? state : "incomplete";
+  return {
+    platformRunId: operationId,
+    direction,
+    state: isActive(record) ? "running" : ended,
+    operator,
+    approvedAt,
+    ...(record.endedBy === "abandonment" && { isAbandoned: true }),
+    stages: structuredClone(stages),
+  };
+}
+
+export function findLastPlatformRun(ledger: Ledger<PlatformRecord>, clusterId: string): PlatformRun | null {
+  const last = ledger.list().findLast(({ clusterIds }) => clusterIds.includes(clusterId));
+  return last === undefined ? null : toPlatformRun(last);
 }

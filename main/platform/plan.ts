@@ -11,14 +11,14 @@ import { findNewRunBlocker } from "../recovery/plan/guards";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { PlatformGraph } from "./graph";
 import { buildResumeOptions, isStartOrStop } from "./planned-stops";
-import type { PlatformStore } from "./store";
+import type { PlannedStops } from "./stop-store";
 
 export interface PlatformDeps {
   readonly nowMs: () => number;
   readonly newId: () => string;
   readonly pause: (ms: number) => Promise<void>;
   readonly runner: Pick<RecoveryRunner, "runs">;
-  readonly platforms: Pick<PlatformStore, "findStop" | "findRun" | "setRun">;
+  readonly plannedStops: Pick<PlannedStops, "find">;
   readonly poll: (clusterId: string) => Promise<Assessment>;
   readonly plan: (clusterId: string, action: string, options?: RecoveryOptionValues) => Promise<PlanResponse>;
 }
@@ -108,7 +108,7 @@ async function planStage(
   const blocksStop = direction === "stop" && hasDependencies && measureAbsence(assessment) < 1;
   if (offer === undefined)
     return { ...stage, isLeftOut: blocksStop, notes: [createMessage(`platform/unsupported.${direction}`)] };
-  const savepoints = direction === "start" ? buildResumeOptions(deps.platforms.findStop(clusterId)) : undefined;
+  const savepoints = direction === "start" ? buildResumeOptions(deps.plannedStops.find(clusterId)) : undefined;
   const resume = findOffer(assessment, "resumes-jobs")?.action;
   const responses = [
     ...(offer.targets.length > 0 ? [await deps.plan(clusterId, offer.action)] : []),
@@ -163,7 +163,7 @@ function isAcknowledgedByApproval(run: RunRecord): boolean {
   const isJobInDoubt =
     run.state === "in-doubt" &&
     (hasRecoveryTrait(run, "resumes-jobs") ||
-      run.steps.some(({ step, state }) => "savesJob" in step.title.facts && state === "unknown"));
+      run.steps.some(({ step, state }) => step.task?.kind === "save-job" && state === "unknown"));
   return (
     isStartOrStop(run) &&
     run.endedAt !== null &&

@@ -22,9 +22,9 @@ export function applyRunToStop(stop: PlannedStop | undefined, run: RunRecord): P
   if (!hasRecoveryTrait(run, "cluster-stop")) return stop && applyStart(stop, run);
   if (!run.steps.some(wasStepSent)) return stop;
   const members = run.goal.flatMap(({ facts: { member } }) => (typeof member === "string" ? [member] : []));
-  const saved = run.steps.flatMap(({ step, result }) => {
-    const [job, path] = [step.title.facts["savesJob"], result?.facts["path"]];
-    return typeof job === "string" && typeof path === "string" ? [[job, path] as const] : [];
+  const saved = run.steps.flatMap(({ step: { task }, result }) => {
+    const path = result?.facts["path"];
+    return task?.kind === "save-job" && typeof path === "string" ? [[task.job, path] as const] : [];
   });
   return {
     clusterId: run.clusterId,

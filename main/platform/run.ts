@@ -5,19 +5,19 @@ import { findSuccessCaveat } from "../../contract/logic/run-caveat";
 import { findOffer } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
 import { hostUnreachableCode } from "../../contract/model/host-codes";
-import type { PlatformPlan, PlatformRun, PlatformStage, StageProgress } from "../../contract/model/platform";
+import type { PlatformPlan, PlatformStage, StageProgress } from "../../contract/model/platform";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
-import { describeFailure, Halt, waitUntilClear, type Execution, type Obstacle } from "../operation/execution";
+import { describeFailure, Halt, save, waitUntilClear, type Execution, type Obstacle } from "../operation/execution";
 import type { Purpose } from "../operation/rules";
 import { acknowledge, runWhenReady } from "../operation/runs";
 import { findServiceFault, listStoppedMembers, measureAbsence } from "../problems/service-fault";
+import type { PlatformRecord } from "./operation";
 import { findUnapprovedChange, isNeedless, type PlatformDeps } from "./plan";
 import { hasTarget, startGraceMs } from "./planned-stops";
 
 export interface PlatformExecution extends Execution {
   readonly platform: PlatformDeps;
-  /** Changed in place. */
-  readonly run: PlatformRun;
+  readonly record: PlatformRecord;
 }
 
 type StageOutcome = Pick<StageProgress, "state" | "notes">;
@@ -28,8 +28,8 @@ interface Turn {
   readonly progress: StageProgress;
 }
 
-export function buildPlatformRun(plan: PlatformPlan, operator: string, approvedAt: number): PlatformRun {
-  const stages = plan.stages.map(({ clusterId, name, plans }): StageProgress => ({
+export function listStages(plan: PlatformPlan): StageProgress[] {
+  return plan.stages.map(({ clusterId, name, plans }) => ({
     clusterId,
     name,
     hasPlans: plans.length > 0,
@@ -37,31 +37,27 @@ export function buildPlatformRun(plan: PlatformPlan, operator: string, approvedA
     notes: [],
     runIds: [],
   }));
-  return { platformRunId: plan.planId, direction: plan.direction, state: "running", operator, approvedAt, stages };
 }
 
 export async function runPlatformPlan(execution: PlatformExecution, plan: PlatformPlan): Promise<void> {
-  const { run, platform } = execution;
   for (const [index, stage] of plan.stages.entries()) {
-    const progress = run.stages[index];
+    const progress = execution.record.stages[index];
     if (progress === undefined) throw new Error(`${stage.name} has no progress`);
     const turn = { execution, stage, progress };
     const skipped = explainSkip(turn);
-    report(turn, skipped === null ? await runStage(turn).catch(toFailure) : { state: "skipped", notes: skipped });
+    await report(turn, skipped === null ? await runStage(turn).catch(toFailure) : { state: "skipped", notes: skipped });
   }
-  run.state = run.stages.every(({ state }) => state === "done") ? "done" : "incomplete";
-  platform.platforms.setRun(run);
 }
 
-function report({ execution, progress }: Turn, change: Partial<StageProgress>): void {
+function report({ execution, progress }: Turn, change: Partial<StageProgress>): Promise<void> {
   Object.assign(progress, change);
-  execution.platform.platforms.setRun(execution.run);
+  return save(execution);
 }
 
 function explainSkip({ execution, stage }: Turn): Message[] | null {
   if (stage.isLeftOut) return stage.notes;
-  if (execution.progress.state === "pausing") return [createMessage("platform/halted")];
-  const missing = execution.run.stages.find(
+  if (execution.record.state === "pausing") return [createMessage("platform/halted")];
+  const missing = execution.record.stages.find(
     ({ clusterId, state }) => stage.after.includes(clusterId) && state !== "done" && state !== "partly",
   );
   return missing === undefined ? null : [createMessage("platform/waits-for", { name: missing.name })];
@@ -76,15 +72,15 @@ function toFailure(error: unknown): StageOutcome {
   return fail(...(notes.length > 0 ? notes : [createMessage("platform/halted")]));
 }
 
-function getPurpose({ run }: PlatformExecution): Purpose {
-  return run.direction === "start" ? "recover" : "out";
+function getPurpose({ record }: PlatformExecution): Purpose {
+  return record.direction === "start" ? "recover" : "out";
 }
 
 async function runStage(turn: Turn): Promise<StageOutcome> {
   const { execution, stage } = turn;
   for (const runId of stage.acknowledges) execution.deps.runner.acknowledge(runId, execution.runReason);
   for (const approved of stage.plans) {
-    report(turn, { state: "running" });
+    await report(turn, { state: "running" });
     const run = await runApproved(turn, approved);
     if (run === null) continue;
     // The gate decides about a run in which only some servers failed to start.
@@ -93,8 +89,8 @@ async function runStage(turn: Turn): Promise<StageOutcome> {
     if (run.acts.some(({ kind }) => kind === "stop-asked")) return fail(createMessage("platform/halted"));
     acknowledge(execution, run);
   }
-  report(turn, { state: "gate" });
-  return execution.run.direction === "start" ? awaitService(turn) : confirmStop(turn);
+  await report(turn, { state: "gate" });
+  return execution.record.direction === "start" ? awaitService(turn) : confirmStop(turn);
 }
 
 function runApproved(turn: Turn, approved: Plan): Promise<RunRecord | null> {
@@ -110,7 +106,7 @@ function runApproved(turn: Turn, approved: Plan): Promise<RunRecord | null> {
     },
     run: async (approve) => {
       const { runId } = await approve();
-      report(turn, { runIds: [...progress.runIds, runId] });
+      await report(turn, { runIds: [...progress.runIds, runId] });
       return execution.deps.runner.ended(runId);
     },
   });
@@ -135,7 +131,7 @@ async function awaitService(turn: Turn): Promise<StageOutcome> {
       return null;
     }
     const note = { code: fault.code, facts: fault.facts };
-    report(turn, { notes: [note] });
+    await report(turn, { notes: [note] });
     return {
       notes: toNotes(stage.name, [createMessage("platform/gate-closed"), note]),
       patienceMs: measureAbsence(assessment) === 1 ? 0 : startGraceMs,

@@ -21,13 +21,7 @@ import { answerRehearsal } from "./answers/rehearsal";
 import type { ReadinessFacts } from "./facts";
 import { explainLoss } from "./loss";
 
-export interface AssessedReadiness {
-  readonly result: ClusterReadiness;
-  /** Stored only because earlier releases require it. */
-  readonly isFailoverBlocked: boolean;
-}
-
-export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
+export function assessReadiness(collected: ReadinessFacts): ClusterReadiness {
   const facts = { ...collected, assessment: includeAccepted(collected.assessment) };
   const { clusterId, name, engine, environment = null } = facts.cluster;
   const failoverFix = findFailoverFix(facts);
@@ -45,10 +39,7 @@ export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
     effect: loss.effect,
     reasons: loss.effect === "none" ? [] : explainLoss(loss),
   }));
-  return {
-    result: { clusterId, name, engine, environment, checkedAt: facts.nowMs, answers, risks, losses },
-    isFailoverBlocked: failoverFix !== null,
-  };
+  return { clusterId, name, engine, environment, checkedAt: facts.nowMs, answers, risks, losses };
 }
 
 function answerQuestions(

@@ -5,7 +5,6 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { ClusterLoss, HostShutdownImpact, Readiness } from "../../contract/model/readiness";
 import { markAcceptedRisks } from "../assess/acceptance";
 import { createConcurrencyLimiter } from "../limiter";
-import { logStoreFailure } from "../store/store-error";
 import { assessReadiness } from "./assess";
 import { collectFacts, type ReadinessDeps } from "./collect";
 import { describeServers, isOutdated } from "./outdated";
@@ -42,8 +41,6 @@ const maxSlotHoldMs = 45_000;
 export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
   const store = openReadinessStore(deps);
   const limiter = createConcurrencyLimiter(maxConcurrentClusters);
-  /** This process's own results, which also serve if they could not be saved. */
-  const latest = new Map<string, StoredResult>();
   const pending = new Map<string, Promise<void>>();
   const lastCheckByHost = new Map<string, Promise<void>>();
   const recallSurveys = createSurveyMemory(deps.clock);
@@ -51,19 +48,17 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
 
   const selectClusters = (clusterIds?: readonly string[]): readonly Cluster[] =>
     deps.inventory.read().filter(({ clusterId }) => clusterIds?.includes(clusterId) ?? true);
-  const indexResults = (): ReadonlyMap<string, StoredResult> => {
-    const all = [...store.results().read(), ...latest.values()];
-    const oldestFirst = all.sort((one, other) => one.result.checkedAt - other.result.checkedAt);
-    return new Map(oldestFirst.map((one) => [one.result.clusterId, one]));
-  };
 
   const hasChanged = (stored: StoredResult): boolean => isOutdated(stored, (id) => deps.monitor.latest(id));
 
   /** A result that was made since `askedAtMs` is the answer to that request, whatever has changed during the check. */
   function read(clusterIds?: readonly string[], askedAtMs = Infinity): Readiness {
-    const [clusters, decisions] = [selectClusters(clusterIds), store.decisions().read()];
+    const clusters = selectClusters(clusterIds);
     const results = new Map(
-      [...indexResults()].filter(([, one]) => one.result.checkedAt >= askedAtMs || !hasChanged(one)),
+      clusters
+        .flatMap(({ clusterId }) => store.results.find(clusterId) ?? [])
+        .filter((one) => one.result.checkedAt >= askedAtMs || !hasChanged(one))
+        .map((one) => [one.result.clusterId, one]),
     );
     return {
       clusters: clusters.flatMap((cluster) => {
@@ -75,14 +70,14 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
       unchecked: clusters
         .filter((one) => !results.has(one.clusterId))
         .map(({ clusterId, name }) => ({ clusterId, name })),
-      labels: decisions.labels,
+      labels: store.labels.read(),
     };
   }
 
   function describeBasis(survey: Survey, cluster: Cluster): string {
     const parts = [
       survey.listWithRequired(cluster).map((one) => ({ ...one, acceptedWarnings: undefined })),
-      store.decisions().read().labels,
+      store.labels.read(),
       deps.runner.runs(cluster.clusterId).map(({ runId, endedAt }) => [runId, endedAt]),
       deps.comparisons.read(cluster.clusterId),
     ];
@@ -92,9 +87,11 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
   function startCheck(survey: Survey, cluster: Cluster, basis: string): Promise<void> {
     const { clusterId } = cluster;
     const run = async (): Promise<void> => {
-      const facts = await collectFacts(deps, survey, cluster, store.decisions().read().labels);
+      const facts = await collectFacts(deps, survey, cluster, store.labels.read());
       const servers = [...facts.observed].map(([id, { assessment }]) => [id, describeServers(assessment)] as const);
-      latest.set(clusterId, { ...redactAll(assessReadiness(facts)), basis, servers: Object.fromEntries(servers) });
+      const result = redactAll(assessReadiness(facts));
+      if (deps.findCluster(clusterId) !== null)
+        store.results.putSoon(clusterId, { result, basis, servers: Object.fromEntries(servers) });
     };
     if (pending.size === 0) Object.assign(progress, { doneCount: 0, totalCount: 0 });
     progress.totalCount += 1;
@@ -116,8 +113,8 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
   /** The check that is under way may have polled before a server changed. */
   async function joinCheck(cluster: Cluster, basis: string): Promise<void> {
     await pending.get(cluster.clusterId);
-    const result = latest.get(cluster.clusterId);
-    if (result === undefined || !hasChanged(result)) return;
+    const result = store.results.find(cluster.clusterId);
+    if (result === null || !hasChanged(result)) return;
     await (pending.get(cluster.clusterId) ?? startCheck(startSurvey(deps), cluster, basis));
   }
 
@@ -126,13 +123,13 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
     read: (clusterIds) => read(clusterIds),
     check: async ({ clusterIds, maxAgeMs }) => {
       deps.fleet.syncLogins();
-      const [survey, results, nowMs] = [startSurvey(deps), indexResults(), deps.clock.nowMs()];
+      const [survey, nowMs] = [startSurvey(deps), deps.clock.nowMs()];
       const clusters = selectClusters(clusterIds).map((cluster) => ({
         cluster,
         basis: describeBasis(survey, cluster),
       }));
       const due = clusters.filter(({ cluster, basis }) => {
-        const stored = results.get(cluster.clusterId);
+        const stored = store.results.find(cluster.clusterId);
         if (stored?.basis !== basis || stored.servers === undefined || hasChanged(stored)) return true;
         return Math.abs(nowMs - stored.result.checkedAt) >= maxAgeMs;
       });
@@ -142,10 +139,6 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
       );
       deps.announce("readiness:progress", { ...progress });
       const outcomes = await Promise.allSettled(checks);
-      await store
-        .results()
-        .update(() => [...indexResults().values()].filter(({ result }) => deps.findCluster(result.clusterId) !== null))
-        .catch((error: unknown) => logStoreFailure("readiness", error));
       // A cluster that is removed during its check fails it, which concerns nobody.
       for (const [index, outcome] of outcomes.entries())
         if (outcome.status === "rejected" && deps.findCluster(due[index]?.cluster.clusterId ?? "") !== null)

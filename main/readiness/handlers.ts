@@ -31,14 +31,14 @@ export function createReadinessHandlers(
     "readiness:label": async ({ nodes, kind, name }) => {
       const clusterNames = nodes.map(listClusterNames);
       const isReplaced = (label: HostLabel): boolean => label.kind === kind && nodes.includes(label.node);
-      await readiness.store.decisions().update((now) => {
+      await readiness.store.labels.update((now) => {
         for (const [index, node] of nodes.entries()) {
-          const before = now.labels.find((one) => one.node === node && one.kind === kind)?.name ?? null;
+          const before = now.find((one) => one.node === node && one.kind === kind)?.name ?? null;
           for (const cluster of before === name ? [] : (clusterNames[index] ?? []))
             note(cluster, node, [{ name: kind, before, after: name }]);
         }
         const added = name === null ? [] : [...new Set(nodes)].map((node) => ({ node, kind, name }));
-        return { ...now, labels: [...now.labels.filter((one) => !isReplaced(one)), ...added] };
+        return [...now.filter((one) => !isReplaced(one)), ...added];
       });
       return readiness.read();
     },

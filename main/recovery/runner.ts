@@ -38,12 +38,10 @@ import { isJobScope } from "./host-scope";
 export type RunParent = Pick<RunRecord, "operationId" | "rehearsal" | "isAutomatic">;
 
 export interface RecoveryRunner {
-  /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
   plan(
     cluster: Cluster,
     action: string | ComposedRecovery,
     target: string,
-    command?: string,
     options?: RecoveryOptionValues,
   ): Promise<PlanResponse>;
   /**
@@ -283,8 +281,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
   }
 
   return {
-    plan: (cluster, action, target, command = "", options = {}) =>
-      plan(cluster, { ...nameAction(action), target, command, options, leftOut: [] }),
+    plan: (cluster, action, target, options = {}) =>
+      plan(cluster, { ...nameAction(action), target, options, leftOut: [] }),
     rehearse: (...request) => rehearse(deps, ...request),
     planRest: async (runId) => {
       const run = getRunById(runId);
@@ -302,13 +300,12 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
       plan(cluster, {
         action,
         target: member,
-        command: "",
         leftOut: [],
         fencesFor: failover.runId,
         promoted: failover.target,
       }),
     planWayBack: (cluster, action, target, preferredSuccessor) =>
-      plan(cluster, { action, target, command: "", leftOut: [], preferredSuccessor }),
+      plan(cluster, { action, target, leftOut: [], preferredSuccessor }),
     planUndo: async (runId) => {
       const { clusterId } = getRunCluster(deps, getRunById(runId));
       assertCanRecover(clusterId);
@@ -390,7 +387,7 @@ export async function rehearse(
     // The hosts that such a snapshot has lost may be running.
     { ...deps, observer, listSignsOfLife: undefined },
     cluster,
-    { ...nameAction(action), target, command: "", leftOut: [] },
+    { ...nameAction(action), target, leftOut: [] },
     [],
     [],
   );

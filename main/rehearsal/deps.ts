@@ -1,4 +1,3 @@
-import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import type { AnyEngine } from "../engine/api/engine";
 import type { OperationDeps } from "../operation/execution";
@@ -12,7 +11,6 @@ export interface RehearsalDeps extends SamplingDeps, OperationDeps {
   readonly observer: ClusterObserver;
   readonly findCluster: (clusterId: string) => Cluster | null;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
-  readonly findAssessment: (clusterId: string) => Assessment | null;
   /** Polls the cluster, and reads its servers' running settings. */
   readonly readState: (cluster: Cluster) => Promise<ClusterState>;
   /** `members` are those that may lead in the rehearsed group. */

@@ -1,11 +1,13 @@
 // Hands the two halves of a rehearsal to the recovery runner, and measures them.
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { defaultApprovalMs, toNotes } from "../../contract/logic/operation";
+import { toNotes } from "../../contract/logic/operation";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import type { ServiceSampler } from "../client-check/interruption/measure";
 import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
 import type { OperationController } from "../operation/controller";
 import { describeFailure, Halt, listOwnRuns, type Execution, type Obstacle } from "../operation/execution";
+import type { Ledger } from "../operation/ledger";
+import { createRecord } from "../operation/record";
 import { runWhenReady } from "../operation/runs";
 import { describeSameState, listDifferences, type ClusterState } from "./compare";
 import type { RehearsalDeps } from "./deps";
@@ -20,6 +22,7 @@ import {
   type EndedHalf,
   type Verdict,
 } from "./judge";
+import type { RehearsalRecord } from "./operation";
 import type { RehearsalDraft } from "./plan";
 
 interface Rehearsal extends Execution {
@@ -43,31 +46,33 @@ const settleWaitMs = 45_000;
 /** Resolves to the run of the first half once that has started. Throws RecoveryError if it does not. */
 export async function startRehearsal(
   deps: RehearsalDeps,
-  operations: OperationController,
+  { operations, ledger }: { readonly operations: OperationController; readonly ledger: Ledger<RehearsalRecord> },
   draft: RehearsalDraft,
   { typed, reason }: { readonly typed: string; readonly reason: string },
 ): Promise<RunRecord> {
   const { cluster, plan, route } = draft;
   const operationId = deps.newId();
+  const before = await deps.readState(cluster);
+  const approval = {
+    operationId,
+    clusterIds: [cluster.clusterId],
+    operator: "",
+    reason,
+    approvedAt: deps.clock.nowMs(),
+  };
+  const record = { ...createRecord(approval), name: cluster.name };
   const rehearsal: Rehearsal = {
+    ...ledger.createExecution(record),
     deps,
     draft,
-    before: await deps.readState(cluster),
+    before,
     sample: deps.createSampler(cluster, route.group),
-    operationId,
-    kind: "rehearsal",
-    clusterIds: [cluster.clusterId],
-    runReason: reason,
-    startedAt: deps.clock.nowMs(),
-    expiresAt: deps.clock.nowMs() + defaultApprovalMs,
-    progress: { state: "running", waitsFor: [], problems: [] },
-    // The journal is its only record.
-    write: () => Promise.resolve(),
   };
   const parent = { operationId, rehearsal: { rehearsalId: operationId, half: "out" } } as const;
   const out = await startHalf(rehearsal, () =>
     deps.runner.approve(plan.out.planId, plan.out.fingerprint, typed, reason, parent),
   );
+  record.operator = out.run.operator;
   const verdict = out.ended
     .then((half) => finishRehearsal(rehearsal, half))
     .catch((error: unknown): Verdict => ({
@@ -75,6 +80,7 @@ export async function startRehearsal(
       notes: describeFailure(error).map((one) => one.message),
     }));
   await operations.launch(rehearsal, async () => recordResult(rehearsal, await verdict));
+  await ledger.replaceEarlier(record);
   return out.run;
 }
 
@@ -103,7 +109,8 @@ async function finishRehearsal(rehearsal: Rehearsal, out: EndedHalf): Promise<Ve
 
 /** Waits until the way back is possible and runs it, or returns why it did not start. */
 async function goBack(rehearsal: Rehearsal, out: EndedHalf): Promise<EndedHalf | readonly Message[]> {
-  const { deps, draft, operationId: rehearsalId } = rehearsal;
+  const { deps, draft } = rehearsal;
+  const rehearsalId = rehearsal.record.operationId;
   const halves: EndedHalf[] = [];
   let shownCode = "";
   try {
@@ -178,7 +185,7 @@ async function compareWithStart({ deps, draft, before }: Rehearsal, back: EndedH
 function recordResult(rehearsal: Rehearsal, { outcome, notes }: Verdict): void {
   const { deps, runReason, draft } = rehearsal;
   // The next start records that it was interrupted.
-  if (deps.closing.aborted) return;
+  deps.closing.throwIfAborted();
   const runs = listOwnRuns(rehearsal, draft.cluster.clusterId);
   try {
     const open = runs.filter(({ needsAcknowledgement }) => needsAcknowledgement);

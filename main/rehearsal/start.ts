@@ -10,7 +10,7 @@ import { createQuerySender } from "../verify/io";
 import type { RehearsalDeps } from "./deps";
 import { draftRehearsal, type RehearsalDraft } from "./plan";
 import { readClusterState } from "./read-state";
-import { createRehearsalKind } from "./operation";
+import { rehearsalKind } from "./operation";
 import { startRehearsal } from "./run";
 import { createServiceSampler } from "../client-check/interruption/sample";
 
@@ -33,7 +33,6 @@ export function startRehearsals(services: RehearsalServices, operations: Operati
     observer: monitor,
     findCluster: services.findCluster,
     getEngineForCluster,
-    findAssessment: (clusterId) => monitor.latest(clusterId),
     readState: (cluster) => readClusterState(monitor, createQuerySender(services, operations.deps.closing), cluster),
     createSampler: (cluster, group) =>
       createServiceSampler({ clock, access, take }, getEngineForCluster(cluster), cluster, group),
@@ -48,7 +47,7 @@ export function createRehearsalHandlers(
   syncLogins: () => void,
 ): Rehearsals["requests"] {
   const drafts = new Map<string, RehearsalDraft>();
-  operations.register(createRehearsalKind(deps, operations));
+  const ledger = operations.register(rehearsalKind);
   const getCluster = (clusterId: string): Cluster => {
     const cluster = deps.findCluster(clusterId);
     if (cluster !== null) return cluster;
@@ -74,13 +73,9 @@ export function createRehearsalHandlers(
       const fresh = await draftRehearsal(deps, getCluster(draft.cluster.clusterId), draft.route.target);
       if ("objections" in fresh) refuse(fresh.objections.at(-1) ?? createMessage("recovery/nothing-to-do"));
       operations.refuseWhileBusy([draft.cluster]);
-      const run = await startRehearsal(deps, operations, draft, { typed, reason });
+      const run = await startRehearsal(deps, { operations, ledger }, draft, { typed, reason });
       drafts.delete(planId);
       return run;
-    },
-    "rehearsal:stop": async ({ rehearsalId }) => {
-      if (operations.findProgress(rehearsalId) === undefined) refuse(createMessage("rehearsal/not-running"));
-      await operations.pause(rehearsalId);
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { RequestOutput, RequestInput } from "../../contract/ipc/channels";
 import { formatCsv } from "./csv";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import type { CoreDeps } from "../ipc/port";
 
 export async function exportMetrics(

@@ -14,7 +14,7 @@ import { findCaller, getOperatorName } from "../ipc/caller";
 import { RequestError } from "../ipc/dispatch";
 import type { ReadinessChecker } from "../readiness/checker";
 import type { Services } from "../services";
-import { writeFileAtomically } from "../store/durable-file";
+import { writeFileAtomically } from "../store/write-file";
 import { anonymiseReadinessReport } from "./anonymise";
 import { formatJsonReport } from "./json";
 import { requirePdfPrinter } from "./pdf-printer";

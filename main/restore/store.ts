@@ -4,7 +4,7 @@ import { isCopyOnHost } from "../../contract/logic/restore";
 import { backupSourceSchema } from "../../contract/model/backups";
 import { backupCopySchema, testScheduleSchema } from "../../contract/model/restore";
 import type { LocalServices } from "../services";
-import { openJsonDocument, type JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 
 /** What the plan knew, and the records of the host are judged by. */
 const expectationSchema = z.object({
@@ -73,13 +73,8 @@ export type StoredSchedule = z.infer<typeof storedScheduleSchema>;
 const restoresSchema = z.object({ copies: z.array(storedCopySchema), schedules: z.array(storedScheduleSchema) });
 export type StoredRestores = z.infer<typeof restoresSchema>;
 
-export function openRestoreStore({ getDataPath, corruptionHandling }: LocalServices): JsonDocument<StoredRestores> {
-  return openJsonDocument(
-    getDataPath("restores.json"),
-    restoresSchema,
-    { copies: [], schedules: [] },
-    corruptionHandling,
-  );
+export function openRestoreStore({ state }: Pick<LocalServices, "state">): StoredDocument<StoredRestores> {
+  return state.openDocument({ kind: "restores", schema: restoresSchema }, { copies: [], schedules: [] });
 }
 
 /** For each source and state, so that tests that could not run never push out the last result. */

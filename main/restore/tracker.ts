@@ -6,7 +6,7 @@ import { formatNameList } from "../../contract/logic/verdicts";
 import type { BackupTracking } from "../backups/start";
 import type { Probe } from "../probe/probe";
 import { quoteShellArgs } from "../ssh/quote";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { logStoreFailure } from "../store/store-error";
 import { diffTables, listLackingTables } from "./compare-tables";
 import { listCopyTables } from "./copy-tables";
@@ -21,7 +21,7 @@ import { listTests, summarizeTests } from "./schedule";
 import { openRestoreStore, putCopy, type Expectation, type StoredCopy, type StoredRestores } from "./store";
 
 export interface CopyTracker {
-  readonly getStore: () => JsonDocument<StoredRestores>;
+  readonly getStore: () => StoredDocument<StoredRestores>;
   /** Returns the cluster's copies, after asking the hosts about those that had not ended. */
   readonly refresh: (clusterId: string) => Promise<readonly StoredCopy[]>;
   /** Adds the tests to each source. */
@@ -34,9 +34,9 @@ const startMs = 3 * 60_000;
 
 export function startCopyTracking(deps: RestoreDeps): CopyTracker {
   const pending = new Map<string, Promise<StoredCopy>>();
-  let store: JsonDocument<StoredRestores> | undefined;
+  let store: StoredDocument<StoredRestores> | undefined;
   let isClosed = false;
-  const getStore = (): JsonDocument<StoredRestores> => (store ??= openRestoreStore(deps));
+  const getStore = (): StoredDocument<StoredRestores> => (store ??= openRestoreStore(deps));
 
   async function update(entry: StoredCopy): Promise<StoredCopy> {
     const next = await readCopy(deps, getStore().read(), entry);

@@ -1,6 +1,4 @@
-import { existsSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import type { z } from "zod";
 import type { Message } from "../../contract/i18n/message";
 import { reduceToTotals } from "../../contract/logic/activity";
@@ -14,37 +12,22 @@ import {
   type ActivityUpdate,
 } from "../../contract/model/activity";
 import { stringifyRecord } from "../files/storable-json";
-import { createSqliteFile, getDatabaseUsedBytes, runInTransaction, type SqliteFileOptions } from "./sqlite-file";
-import { describeDatabaseFailure } from "./store-error";
+import type { HistoryDeps, HistoryTables } from "./history";
 
 export interface ActivityStore extends ActivityHistory {
   /** Returns why the last write failed, or null. */
   findWriteProblem(): Message | null;
   forget(clusterId: string): Promise<void>;
-  close(): Promise<void>;
+  flush(): Promise<void>;
 }
-
-const layout = `
-  CREATE TABLE IF NOT EXISTS sources (
-    cluster TEXT NOT NULL, member TEXT NOT NULL, source TEXT NOT NULL, PRIMARY KEY (cluster, member)
-  ) STRICT;
-  CREATE TABLE IF NOT EXISTS minutes (
-    cluster TEXT NOT NULL, member TEXT NOT NULL, at INTEGER NOT NULL, totals TEXT NOT NULL, span BLOB NOT NULL,
-    PRIMARY KEY (cluster, member, at)
-  ) STRICT;
-  CREATE INDEX IF NOT EXISTS minutes_by_time ON minutes (at);
-  CREATE TABLE IF NOT EXISTS markers (
-    cluster TEXT NOT NULL, member TEXT NOT NULL, at INTEGER NOT NULL, marker TEXT NOT NULL
-  ) STRICT;
-  CREATE INDEX IF NOT EXISTS markers_by_time ON markers (cluster, member, at);`;
 
 /** All servers' updates are written in one transaction, so another process reads them this much later. */
 const flushDelayMs = 20_000;
 const pruneIntervalMs = 3_600_000;
 const pruneThreshold = 0.9;
 
-export function createActivityStore(deps: Omit<SqliteFileOptions, "layout" | "afterRescue">): ActivityStore {
-  const file = createSqliteFile({ ...deps, layout }, (database) => database);
+export function createActivityStore(deps: HistoryDeps): ActivityStore {
+  const file = deps.database.openPart("activity", (database) => database);
   let pending: ActivityUpdate[] = [];
   let timer: NodeJS.Timeout | undefined;
   let work: Promise<void> = Promise.resolve();
@@ -56,13 +39,13 @@ export function createActivityStore(deps: Omit<SqliteFileOptions, "layout" | "af
     if (isPruneDue) prunedAtMs = deps.nowMs();
     try {
       await file.use((database) => {
-        runInTransaction(database, () => pruneIfFull(database, deps.maxBytes));
-        runInTransaction(database, () => insertUpdates(database, updates));
-        if (isPruneDue) runInTransaction(database, () => pruneExpired(database));
+        database.transact(() => pruneIfFull(database));
+        database.transact(() => insertUpdates(database, updates));
+        if (isPruneDue) database.transact(() => pruneExpired(database));
       });
       writeProblem = null;
     } catch (error) {
-      writeProblem = describeDatabaseFailure("past", deps.path, error);
+      writeProblem = file.describeFailure(error);
     }
   }
 
@@ -75,10 +58,10 @@ export function createActivityStore(deps: Omit<SqliteFileOptions, "layout" | "af
     return work;
   }
 
-  /** A record of a kind that only a later version knows is left out. */
+  /** A row that was rescued from a corrupt file may be garbled, and is then left out. */
   async function select<T>(schema: z.ZodType<T>, sql: string, ...values: (string | number)[]): Promise<T[]> {
     await flush();
-    if (!existsSync(deps.path)) return [];
+    if (!file.exists()) return [];
     const rows = await file.use(
       (database) => database.prepare(sql).all(...values) as { record: string | Uint8Array }[],
     );
@@ -106,19 +89,18 @@ export function createActivityStore(deps: Omit<SqliteFileOptions, "layout" | "af
     findWriteProblem: () => writeProblem,
     forget: async (clusterId) => {
       await flush();
-      await file.use((database) => {
-        for (const table of ["sources", "minutes", "markers"])
-          database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
-      });
+      await file.use((database) =>
+        database.transact(() => {
+          for (const table of ["sources", "minutes", "markers"])
+            database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
+        }),
+      );
     },
-    close: async () => {
-      await flush();
-      await file.close();
-    },
+    flush,
   };
 }
 
-function insertUpdates(database: DatabaseSyncInstance, updates: readonly ActivityUpdate[]): void {
+function insertUpdates(database: HistoryTables, updates: readonly ActivityUpdate[]): void {
   const putSource = database.prepare("INSERT OR REPLACE INTO sources VALUES (?, ?, ?)");
   const putMinute = database.prepare("INSERT OR REPLACE INTO minutes VALUES (?, ?, ?, ?, ?)");
   const putMarker = database.prepare("INSERT INTO markers VALUES (?, ?, ?, ?)");
@@ -136,19 +118,19 @@ function insertUpdates(database: DatabaseSyncInstance, updates: readonly Activit
 }
 
 /** Age counts from the 60th newest minute instead of the clock, so that a clock that is briefly wrong deletes nothing. */
-function pruneExpired(database: DatabaseSyncInstance): void {
+function pruneExpired(database: HistoryTables): void {
   const recent: unknown = database.prepare("SELECT DISTINCT at FROM minutes ORDER BY at DESC LIMIT 1 OFFSET 60").get();
   if (recent !== undefined) deleteUntil(database, (recent as { at: number }).at - activityRetentionMs);
 }
 
-function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
+function pruneIfFull(database: HistoryTables): void {
+  if (database.measureBytes() <= pruneThreshold * database.maxBytes) return;
   const old: unknown = database
     .prepare("SELECT at FROM minutes ORDER BY at LIMIT 1 OFFSET (SELECT count(*) / 8 FROM minutes)")
     .get();
   if (old !== undefined) deleteUntil(database, (old as { at: number }).at);
 }
 
-function deleteUntil(database: DatabaseSyncInstance, atMs: number): void {
+function deleteUntil(database: HistoryTables, atMs: number): void {
   for (const table of ["minutes", "markers"]) database.prepare(`DELETE FROM ${table} WHERE at <= ?`).run(atMs);
 }

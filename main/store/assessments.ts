@@ -1,13 +1,10 @@
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { redactAll } from "../../contract/logic/redact";
 import { assessmentSchema, type Assessment } from "../../contract/model/assessment";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { stringifyRecord } from "../files/storable-json";
-import { findQuarantinedSince } from "./corruption-log";
-import { type SqliteFileOptions, createSqliteFile, throwIfNewerFormat, getDatabaseUsedBytes } from "./sqlite-file";
-import { describeDatabaseFailure } from "./store-error";
+import type { HistoryDeps, HistoryTables } from "./history";
 
 /**
  * Stores past assessments (the evaluated result of each poll) of every cluster, so that the UI can show a cluster as it
@@ -30,10 +27,8 @@ export interface ClusterStatusHistoryStore {
   /** Returns why the last write failed, or null. */
   findWriteProblem(): Message | null;
   forget(clusterId: string): Promise<void>;
-  close(): Promise<void>;
+  flush(): Promise<void>;
 }
-
-export type ClusterStatusHistoryDeps = Omit<SqliteFileOptions, "layout" | "afterRescue">;
 
 const saveIntervalMs = 10 * 60_000;
 /**
@@ -44,28 +39,18 @@ const saveIntervalMs = 10 * 60_000;
 const maxRowsByKind = { regular: 1_152, change: 3_000 };
 const pruneThreshold = 0.9;
 
-const layout = `
-  CREATE TABLE IF NOT EXISTS known (
-    cluster TEXT NOT NULL, taken INTEGER NOT NULL, kind TEXT NOT NULL, told BLOB NOT NULL, PRIMARY KEY (cluster, taken)
-  ) STRICT, WITHOUT ROWID;`;
-
 const pack = promisify<string, Buffer>(deflateRaw);
 const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
 
-/**
- * Creates the store of historical assessments. The database is opened on first use. Errors are reported only when
- * history is read, and affect nothing else.
- */
-export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps): ClusterStatusHistoryStore {
+export function createClusterStatusHistoryStore(deps: HistoryDeps): ClusterStatusHistoryStore {
   const lastSavedAt = new Map<string, number>();
-  const file = createSqliteFile({ ...deps, layout }, (database) => database);
+  const file = deps.database.openPart("assessments", (database) => database);
   /**
    * The tail of the write queue. Each write is chained to this promise, so that writes run one at a time in poll order.
    */
   let work: Promise<void> = Promise.resolve();
 
   let writeProblem: Message | null = null;
-  const describeError = (error: unknown): Message => describeDatabaseFailure("past", deps.path, error);
 
   const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
@@ -73,19 +58,20 @@ export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps):
     // Compress the poll result for storage, without the raw server responses (`evidence`) and the offered recoveries.
     // The event history already stores the responses behind each detected problem.
     const compressed = await pack(stringifyRecord({ ...assessment, evidence: [], recoveries: [] }));
-    await file.use((database) => {
-      throwIfNewerFormat(database);
-      database
-        .prepare("INSERT OR REPLACE INTO known (cluster, taken, kind, told) VALUES (?, ?, ?, ?)")
-        .run(clusterId, changedAtMs ?? takenAt, kind, compressed);
-      database
-        .prepare(
-          `DELETE FROM known WHERE cluster = ?1 AND kind = ?2 AND taken <=
+    await file.use((database) =>
+      database.transact(() => {
+        database
+          .prepare("INSERT OR REPLACE INTO known (cluster, taken, kind, told) VALUES (?, ?, ?, ?)")
+          .run(clusterId, changedAtMs ?? takenAt, kind, compressed);
+        database
+          .prepare(
+            `DELETE FROM known WHERE cluster = ?1 AND kind = ?2 AND taken <=
             (SELECT taken FROM known WHERE cluster = ?1 AND kind = ?2 ORDER BY taken DESC LIMIT 1 OFFSET ?3)`,
-        )
-        .run(clusterId, kind, maxRowsByKind[kind]);
-      pruneIfFull(database, deps.maxBytes);
-    });
+          )
+          .run(clusterId, kind, maxRowsByKind[kind]);
+        pruneIfFull(database);
+      }),
+    );
     writeProblem = null;
   };
 
@@ -98,7 +84,7 @@ export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps):
       work = work
         .then(() => saveAssessment(assessment, changedAtMs))
         .catch((error: unknown) => {
-          writeProblem = describeError(error);
+          writeProblem = file.describeFailure(error);
           // Clear the last save time, so that the next poll tries to save again.
           lastSavedAt.delete(clusterId);
         });
@@ -112,33 +98,29 @@ export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps):
               .prepare("SELECT told FROM known WHERE cluster = ? AND taken <= ? ORDER BY taken DESC LIMIT 1")
               .get(clusterId, atMs) as { told: Uint8Array } | undefined,
         );
-        const aside = findQuarantinedSince(deps.path, atMs);
-        const problem = writeProblem ?? (aside === null ? null : createMessage("store/past-damaged", { path: aside }));
+        const problem = writeProblem ?? file.describeDamageSince(atMs);
         if (row === undefined) return { assessment: null, problem };
-        // Validate the stored assessment against the schema, because another version of Evenkeel may have saved it with
-        // different fields.
         const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
         return { assessment: read.success ? redactAll(read.data) : null, problem };
       } catch (error) {
-        return { assessment: null, problem: describeError(error) };
+        return { assessment: null, problem: file.describeFailure(error) };
       }
     },
     findWriteProblem: () => writeProblem,
     forget: async (clusterId) => {
       lastSavedAt.delete(clusterId);
       await work;
-      await file.use((database) => database.prepare("DELETE FROM known WHERE cluster = ?").run(clusterId));
+      await file.use((database) =>
+        database.transact(() => database.prepare("DELETE FROM known WHERE cluster = ?").run(clusterId)),
+      );
     },
-    close: async () => {
-      await work;
-      await file.close();
-    },
+    flush: () => work,
   };
 }
 
 /** Deletes the oldest assessments across all clusters if the database is nearly full. */
-function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
+function pruneIfFull(database: HistoryTables): void {
+  if (database.measureBytes() <= pruneThreshold * database.maxBytes) return;
   const { count } = database.prepare("SELECT count(*) AS count FROM known").get() as { count: number };
   database
     .prepare("DELETE FROM known WHERE taken <= (SELECT taken FROM known ORDER BY taken LIMIT 1 OFFSET ?)")

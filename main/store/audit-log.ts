@@ -7,7 +7,6 @@ import { isTornWrite } from "../files/hash-chain";
 import { currentFormatVersion, isRecord, readFormatVersion } from "../files/format-version";
 import { writeWithReserve } from "../files/reserve";
 import { requireReadable } from "../files/storable-json";
-import { parseKnownKeys } from "../files/unknown-keys";
 import { NewerFormatError, StoreError } from "./store-error";
 
 /** An append-only log of who did what. Each line is hash-chained to the previous one. */
@@ -27,7 +26,7 @@ const chainStart = "0".repeat(64);
  * Opens a persistent audit log. The file is verified again before every append, so that no line is chained to modified
  * content. A last line left incomplete by a crash was never acknowledged and is truncated.
  * ```
- * 5f0c…9a {"previous":"0000…00","format":3,"record":{…}}
+ * 5f0c…9a {"previous":"0000…00","format":4,"record":{…}}
  * ```
  */
 export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T> {
@@ -51,7 +50,7 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       const { head, completeBytes } = read();
       try {
-        const stored = requireReadable(record, (one) => parseKnownKeys(schema, one) !== null);
+        const stored = requireReadable(record, (one) => schema.safeParse(one).success);
         const body = JSON.stringify({ previous: head, format: currentFormatVersion, record: stored });
         const line = Buffer.from(`${computeDigest(body)} ${body}\n`);
         // An automatic recovery starts only after it has been logged.
@@ -105,10 +104,10 @@ export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verificat
     const body = parseLine(line, head);
     if (body === null) return { records, head, corruptLine: index + 1, unknown: null };
     const format = readFormatVersion(body);
-    const record = format > currentFormatVersion ? null : parseKnownKeys(schema, body.record);
-    if (record === null) return { records, head, corruptLine: null, unknown: { line: index + 1, format } };
+    const record = format > currentFormatVersion ? null : schema.safeParse(body.record);
+    if (record?.success !== true) return { records, head, corruptLine: null, unknown: { line: index + 1, format } };
     head = line.slice(0, 64);
-    records.push(record.value);
+    records.push(record.data);
   }
   return { records, head, corruptLine: null, unknown: null };
 }

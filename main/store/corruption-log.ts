@@ -1,21 +1,21 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { renameWithRetry } from "../files/file-in-use";
 import type { CorruptFile } from "../../contract/model/corrupt-file";
-import { createMessage, type MessageCode } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
+import { databaseFileEndings } from "./sqlite-file";
 import type { NewerFormatError } from "./store-error";
 
 /**
- * How Evenkeel recovered from an unusable data file. `copy-before`: the file was corrupt and its backup is used.
- * `nothing`: it was corrupt and the defaults are used. `missing`: it did not exist and its backup is used.
- * `rescued`: it was a corrupt database, and its readable rows were copied to a new one.
+ * What replaces damaged data. `copy-before`: the state was corrupt, and its copy fills the gaps. `nothing`: it had no copy.
+ * `missing`: only the copy was left. `unreadable`: one kind of record was invalid, and is empty now. `rescued`: the readable
+ * rows of the history were kept.
  */
-const fallbackKinds = ["copy-before", "nothing", "missing", "rescued"] as const;
+const fallbackKinds = ["copy-before", "nothing", "missing", "unreadable", "rescued"] as const;
 type FallbackKind = (typeof fallbackKinds)[number];
 
-/** Describes a corrupt file that was moved to the `damaged` folder. */
 export interface CorruptFileReport {
-  readonly path: string;
+  /** Where the damaged data is kept, in the `damaged` folder. */
   readonly aside: string;
   readonly fallback: FallbackKind;
 }
@@ -42,8 +42,8 @@ const quarantineFolderName = "damaged";
  * Creates the tracker of corrupt data files. Each notice is saved as an empty marker file, so that saving works even on
  * a nearly full disk. For example, a corrupt file that was moved aside, and its marker:
  * ```
- * damaged/inventory.json.1790000000000
- * damaged/inventory.json.1790000000000.copy-before
+ * damaged/state.sqlite.1790000000000
+ * damaged/state.sqlite.1790000000000.copy-before
  * ```
  */
 export function createCorruptFileTracker(directory: string, onChange: () => void): CorruptFileTracker {
@@ -68,7 +68,7 @@ export function createCorruptFileTracker(directory: string, onChange: () => void
     noteNewer: ({ path, sentence: reason }) => {
       const file = basename(path);
       if (newerFiles.has(file)) return;
-      newerFiles.set(file, { damageId: `${file}.newer`, file, sentence: reason, isNewer: true });
+      newerFiles.set(file, { damageId: `${file}.newer`, file, kind: "newer", sentence: reason });
       onChange();
     },
     listUnacknowledged: () => [
@@ -86,17 +86,19 @@ export function createCorruptFileTracker(directory: string, onChange: () => void
   };
 }
 
-/** Moves a corrupt file to the `damaged` folder under a timestamped name, and returns its new path. */
-export function quarantineFile(path: string, nowMs: number): string {
-  const quarantinePath = join(dirname(path), quarantineFolderName, `${basename(path)}.${nowMs}`);
-  mkdirSync(dirname(quarantinePath), { recursive: true, mode: 0o700 });
-  renameWithRetry(path, quarantinePath);
-  return quarantinePath;
+/** Returns the path under which a damaged file is kept, and creates its folder. */
+export function locateQuarantine(path: string, nowMs: number): string {
+  const folder = join(dirname(path), quarantineFolderName);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  return join(folder, `${basename(path)}.${nowMs}`);
 }
 
-/** Returns true if the file has ever been moved to the `damaged` folder. */
-export function wasQuarantined(path: string): boolean {
-  return listDirectory(join(dirname(path), quarantineFolderName)).some((name) => name.startsWith(`${basename(path)}.`));
+/** Moves a corrupt database to the `damaged` folder, and returns its new path. */
+export function quarantineDatabase(path: string, nowMs: number): string {
+  const aside = locateQuarantine(path, nowMs);
+  for (const ending of databaseFileEndings)
+    if (existsSync(path + ending)) renameWithRetry(path + ending, aside + ending);
+  return aside;
 }
 
 /** Returns the newest corrupt copy of a file that was moved aside at or after `sinceMs`, or null. */
@@ -130,26 +132,12 @@ function parseMarkerTime(name: string): number {
   return Number(/\.(\d+)\.[a-z-]+$/.exec(name)?.[1] ?? 0);
 }
 
-/**
- * Builds the user-facing notice about a corrupt file from the name of its marker file. Corrupt preferences get a
- * separate message, because they also put Evenkeel in read-only mode.
- */
+/** Builds the notice about a damaged file from the name of its marker. */
 function buildCorruptionNotice(directory: string, folder: string, name: string): CorruptFile {
   const fallback = parseFallbackKind(name) ?? "nothing";
   const movedName = name.slice(0, -fallback.length - 1);
-  const file = movedName.replace(/(?:\.bak)?\.\d+$/, "");
+  const file = movedName.replace(/\.\d+$/, "");
   const params = { path: join(directory, file), aside: join(folder, movedName) };
-  if (fallback === "rescued")
-    return { damageId: name, file, kind: "history-damaged", sentence: createMessage("store/damaged.rescued", params) };
-  const about = file === "preferences.json" ? "settings-damaged" : "damaged";
-  return {
-    damageId: name,
-    file,
-    sentence: createMessage(`store/${about}.${fallback}`, { ...params, paused: describePause(file) }),
-  };
-}
-
-function describePause(file: string): MessageCode {
-  if (file === "preferences.json") return "store/automatic-switched-off";
-  return file === "inventory.json" ? "store/automatic-withdrawn" : "store/automatic-paused";
+  const kind = fallback === "rescued" ? "history-damaged" : "file-damaged";
+  return { damageId: name, file, kind, sentence: createMessage(`store/damaged.${fallback}`, params) };
 }

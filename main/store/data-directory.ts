@@ -12,7 +12,7 @@ export interface LocalUserEnvironment {
  * If any of these files exists, the data directory is in use. They are created when a cluster or host is saved, not
  * when the app is merely opened.
  */
-const savedHostFiles = ["inventory.json", "inventory.json.bak", "hosts.json"];
+const savedHostFiles = ["state.sqlite", "inventory.json", "inventory.json.bak", "hosts.json"];
 
 /**
  * Returns the default data directory for the app and the CLI: the operating system's application data folder. On

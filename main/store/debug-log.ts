@@ -1,6 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { redactAll } from "../../contract/logic/redact";
-import { currentFormatVersion } from "../files/format-version";
 
 /**
  * A troubleshooting log of the core process's activity, with one JSON object per line. Disabled unless the user turns
@@ -23,7 +22,7 @@ export interface DebugLogDeps {
 
 /**
  * Creates the debug log. Secrets are redacted. A line looks like
- * `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3,"format":3}`.
+ * `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3}`.
  */
 export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogDeps): DebugLog {
   const rotatedPath = `${path}.1`;
@@ -37,7 +36,7 @@ export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogDeps): D
   return {
     note: (event, fields) => {
       if (!isOn()) return;
-      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...fields, format: currentFormatVersion }))}\n`;
+      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...fields }))}\n`;
       try {
         if (existsSync(path) && statSync(path).size + Buffer.byteLength(line) > maxBytes) renameSync(path, rotatedPath);
         appendFileSync(path, line, { mode: 0o600 });

@@ -1,33 +1,38 @@
-import { existsSync, readFileSync } from "node:fs";
+// `format.json` gives the format of the whole data directory, so that it can be checked without opening a database.
 import { join } from "node:path";
-import { currentFormatVersion, isRecord, readFormatVersion, addFormatVersion } from "../files/format-version";
-import { writeFileAtomically } from "./durable-file";
-import { dataFormatVersionFileName } from "./newer-data";
+import { currentFormatVersion, readFormatVersion } from "../files/format-version";
+import { readFileOrNull } from "./local-system";
 import { NewerFormatError } from "./store-error";
+import { writeFileAtomically } from "./write-file";
 
-/**
- * Records the current format version for the data directory. Call it before writing any file there. Throws StoreError
- * if the write fails or the directory has a newer format.
- */
-export function writeDataDirectoryVersion(directory: string): void {
-  const path = join(directory, dataFormatVersionFileName);
-  const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
-  const format = readFormatVersion(marker);
-  if (format > currentFormatVersion) throw new NewerFormatError(path, format, currentFormatVersion);
-  if (format < currentFormatVersion)
-    writeFileAtomically(path, `${JSON.stringify(addFormatVersion(marker, currentFormatVersion))}\n`);
+export interface DirectoryFormat {
+  readonly format: number;
+  /** Set while a migration is unfinished: the name of its backup folder. */
+  readonly backup?: string;
 }
 
-/**
- * Parses the data directory's format.json. Returns an empty object if it is corrupt, so that it is rewritten; the file
- * holds no user data.
- */
-function parseMarker(text: string): object {
+export function locateFormatFile(directory: string): string {
+  return join(directory, "format.json");
+}
+
+/** The format is 0 if the file is missing or unreadable. The databases then give their own, and report what is wrong. */
+export function readDirectoryFormat(directory: string): DirectoryFormat {
   try {
-    const marker: unknown = JSON.parse(text);
-    return isRecord(marker) ? marker : {};
+    const stored = JSON.parse(readFileOrNull(locateFormatFile(directory)) ?? "{}") as DirectoryFormat | null;
+    return { ...stored, format: readFormatVersion(stored) };
   } catch (error) {
-    if (error instanceof SyntaxError) return {};
+    if (error instanceof SyntaxError || "syscall" in (error as Error)) return { format: 0 };
     throw error;
   }
+}
+
+export function writeDirectoryFormat(directory: string, backup?: string): void {
+  writeFileAtomically(locateFormatFile(directory), `${JSON.stringify({ format: currentFormatVersion, backup })}\n`);
+}
+
+/** Returns an error if a newer version of Evenkeel has used the directory. Nothing in it may be changed then. */
+export function findNewerFormat(directory: string): NewerFormatError | null {
+  const { format } = readDirectoryFormat(directory);
+  if (format <= currentFormatVersion) return null;
+  return new NewerFormatError(locateFormatFile(directory), format, currentFormatVersion);
 }

@@ -1,7 +1,7 @@
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/model/metric";
 import { compareSeverity } from "../../contract/logic/level";
 import { redactAll } from "../../contract/logic/redact";
+import type { HistoryTables } from "./history";
 import type { EventIntervalRow } from "./monitoring-period";
 
 /** A raw probe response, saved from the poll that first detected a problem (finding). */
@@ -15,19 +15,13 @@ export interface EvidenceRow {
 /** Looks up a raw probe response from the latest poll. */
 export type RawProbeResponseLookup = (evidenceId: EvidenceId) => EvidenceDetail | null;
 
-export const evidenceTableSql = `
-  CREATE TABLE IF NOT EXISTS evidence (
-    cluster TEXT NOT NULL, id TEXT NOT NULL, began INTEGER NOT NULL, critical INTEGER NOT NULL, told TEXT NOT NULL, raw BLOB,
-    PRIMARY KEY (cluster, id, began)
-  ) STRICT;`;
-
 const maxBytes = { raw: 8_192, ask: 3_072, row: 12_288 };
 /**
  * The maximum number of raw probe responses saved per poll. The limit is needed because a network outage raises a
  * finding for every host at once.
  */
 const maxEvidencePerPoll = 36;
-/** The maximum fraction of the database used for evidence, so that evidence never displaces months of event history. */
+/** The maximum fraction of the events' space that is used for evidence, so that evidence never displaces months of event history. */
 const maxDatabaseFraction = 1 / 3;
 
 /**
@@ -71,9 +65,9 @@ function truncateToBytes(text: string, bytes: number): string {
  * Saves evidence rows. At the row limit, it first deletes old rows from the cluster that has the most evidence,
  * starting with those of non-critical findings.
  */
-export function saveEvidence(database: DatabaseSyncInstance, rows: readonly EvidenceRow[], fileBytes: number): void {
+export function saveEvidence(database: HistoryTables, rows: readonly EvidenceRow[]): void {
   if (rows.length === 0) return;
-  const maxRows = Math.floor((maxDatabaseFraction * fileBytes) / maxBytes.row);
+  const maxRows = Math.floor((maxDatabaseFraction * database.maxBytes) / maxBytes.row);
   const insertRow = database.prepare("INSERT INTO evidence VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING");
   const counted = database.prepare("SELECT count(*) AS count FROM evidence");
   const drop = database.prepare(
@@ -92,7 +86,7 @@ export function saveEvidence(database: DatabaseSyncInstance, rows: readonly Evid
  * that had already ended are ignored, because they describe an earlier state of the cluster.
  */
 export function readHistoricalEvidence(
-  database: DatabaseSyncInstance,
+  database: HistoryTables,
   clusterId: string,
   id: EvidenceId,
   atMs: number,

@@ -1,4 +1,4 @@
-import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
+import type { StatementSyncInstance } from "@photostructure/sqlite";
 import { redactAll } from "../../contract/logic/redact";
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
@@ -9,12 +9,10 @@ import {
   type EventHistory,
   type TimeInterval,
 } from "../../contract/model/history/event-history";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { stringifyRecord } from "../files/storable-json";
-import { findQuarantinedSince } from "./corruption-log";
 import {
   readHistoricalEvidence,
-  evidenceTableSql,
   selectEvidenceToSave,
   saveEvidence,
   type RawProbeResponseLookup,
@@ -27,8 +25,7 @@ import {
   type EventIntervalRow,
   type MonitoringPeriod,
 } from "./monitoring-period";
-import { type SqliteFileOptions, runInTransaction, createSqliteFile, getDatabaseUsedBytes } from "./sqlite-file";
-import { describeDatabaseFailure } from "./store-error";
+import type { HistoryDeps, HistoryTables } from "./history";
 
 /**
  * Stores thirteen months of event history for every cluster: the start and end times of health levels, findings and
@@ -54,10 +51,7 @@ export interface EventHistoryStore {
   /** Returns why the last write failed, or null. */
   findWriteProblem(): Message | null;
   forget(clusterId: string): Promise<void>;
-  close(): Promise<void>;
 }
-
-export type EventHistoryDeps = Omit<SqliteFileOptions, "layout" | "afterRescue">;
 
 const dayMs = 86_400_000;
 /**
@@ -80,30 +74,19 @@ const maxEpisodesPerRead = 5_000;
  */
 const pruneThreshold = 0.9;
 
-const layout = `
-  CREATE TABLE IF NOT EXISTS watch (
-    cluster TEXT NOT NULL, began INTEGER NOT NULL, seen INTEGER NOT NULL, gap INTEGER NOT NULL, PRIMARY KEY (cluster, began)
-  ) STRICT, WITHOUT ROWID;
-  CREATE TABLE IF NOT EXISTS episode (
-    cluster TEXT NOT NULL, began INTEGER NOT NULL, key TEXT NOT NULL, watch INTEGER NOT NULL, ended INTEGER, told TEXT NOT NULL,
-    PRIMARY KEY (cluster, began, key)
-  ) STRICT, WITHOUT ROWID;
-  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;${evidenceTableSql}`;
-
 interface OpenDatabase {
-  readonly database: DatabaseSyncInstance;
+  readonly database: HistoryTables;
   readonly keepWatch: StatementSyncInstance;
   readonly keepEpisode: StatementSyncInstance;
   readonly keepDay: StatementSyncInstance;
 }
 
-/** Creates the event history store. The database is opened on first use, and its errors affect nothing else. */
-export function createEventHistoryStore(deps: EventHistoryDeps): EventHistoryStore {
+export function createEventHistoryStore(deps: HistoryDeps): EventHistoryStore {
   const watches = new Map<string, MonitoringPeriod>();
   /** The latest versions of the rows that have not been written yet. */
   const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EventIntervalRow>() };
   let pendingEvidence: readonly EvidenceRow[] = [];
-  const file = createSqliteFile({ ...deps, layout }, prepare);
+  const file = deps.database.openPart("events", prepare);
   let unwritten: Message | null = null;
   let planned: { readonly timer: NodeJS.Timeout; readonly afterMs: number } | null = null;
 
@@ -112,7 +95,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       await file.use(work);
       return null;
     } catch (error) {
-      return describeDatabaseFailure("past", deps.path, error);
+      return file.describeFailure(error);
     }
   };
   const flush = async (): Promise<void> => {
@@ -120,13 +103,11 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
     planned = null;
     if (waiting.watches.size + waiting.episodes.size === 0) return;
     unwritten = await withDatabase((store) => {
-      runInTransaction(store.database, () =>
-        writeAll(store, [...waiting.watches.values()], [...waiting.episodes.values()]),
-      );
+      store.database.transact(() => writeAll(store, [...waiting.watches.values()], [...waiting.episodes.values()]));
       waiting.watches.clear();
       waiting.episodes.clear();
-      pruneIfFull(store.database, deps.maxBytes);
-      runInTransaction(store.database, () => saveEvidence(store.database, pendingEvidence, deps.maxBytes));
+      pruneIfFull(store.database);
+      store.database.transact(() => saveEvidence(store.database, pendingEvidence));
       pendingEvidence = [];
     });
   };
@@ -215,7 +196,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
           .filter((one) => overlaps(extendToNow(one)))
           .sort(compareByStart),
         missingBeforeMs,
-        problem: unwritten ?? unreadable ?? describeDamageSince(deps.path, fromMs),
+        problem: unwritten ?? unreadable ?? file.describeDamageSince(fromMs),
       };
     },
     evidence: async (clusterId, evidenceId, atMs) => {
@@ -228,29 +209,21 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       watches.delete(clusterId);
       for (const map of [waiting.watches, waiting.episodes])
         for (const [key, one] of map) if (one.clusterId === clusterId) map.delete(key);
-      await withDatabase(({ database }) => {
-        for (const table of ["episode", "evidence", "watch"])
-          database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
-      });
-    },
-    close: async () => {
-      await flush();
-      await file.close();
+      await withDatabase(({ database }) =>
+        database.transact(() => {
+          for (const table of ["episode", "evidence", "watch"])
+            database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
+        }),
+      );
     },
   };
-}
-
-/** A period that began before the damage may lack events, even after the notice has been acknowledged. */
-function describeDamageSince(path: string, fromMs: number): Message | null {
-  const aside = findQuarantinedSince(path, fromMs);
-  return aside === null ? null : createMessage("store/past-damaged", { path: aside });
 }
 
 function compareByStart(one: TimeInterval, other: TimeInterval): number {
   return one.fromMs - other.fromMs;
 }
 
-function prepare(database: DatabaseSyncInstance): OpenDatabase {
+function prepare(database: HistoryTables): OpenDatabase {
   return {
     database,
     keepWatch: database.prepare(
@@ -274,7 +247,7 @@ function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], row
   if (isNewDay) deleteExpiredRows(store.database);
 }
 
-function deleteExpiredRows(database: DatabaseSyncInstance): void {
+function deleteExpiredRows(database: HistoryTables): void {
   const [last] = database
     .prepare("SELECT day FROM day ORDER BY day DESC LIMIT 1 OFFSET ?")
     .all(retentionDays - 1) as readonly { day: number }[];
@@ -294,26 +267,25 @@ function deleteExpiredRows(database: DatabaseSyncInstance): void {
  * If the database is nearly full, deletes the oldest quarter of the events of the cluster that has the most. One
  * flapping cluster therefore cannot displace the history of the others.
  */
-function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
+function pruneIfFull(database: HistoryTables): void {
+  if (database.measureBytes() <= pruneThreshold * database.maxBytes) return;
   const fullest = database
     .prepare("SELECT cluster, count(*) AS count FROM episode GROUP BY cluster ORDER BY count DESC LIMIT 1")
     .get() as { cluster: string; count: number } | undefined;
   if (fullest === undefined) return;
   const { cluster, count } = fullest;
-  database
-    .prepare(
-      `DELETE FROM episode WHERE cluster = ?1
+  database.transact(() => {
+    database
+      .prepare(
+        `DELETE FROM episode WHERE cluster = ?1
         AND (ended IS NOT NULL OR watch <> (SELECT max(began) FROM watch WHERE cluster = ?1))
         AND began <= (SELECT began FROM episode WHERE cluster = ?1 ORDER BY began LIMIT 1 OFFSET ?2)`,
-    )
-    .run(cluster, Math.floor(count / 4));
+      )
+      .run(cluster, Math.floor(count / 4));
+  });
 }
 
-function readMonitoringPeriods(
-  database: DatabaseSyncInstance,
-  clusterId: string,
-): readonly Omit<MonitoringPeriod, "open">[] {
+function readMonitoringPeriods(database: HistoryTables, clusterId: string): readonly Omit<MonitoringPeriod, "open">[] {
   const rows = database.prepare("SELECT began, seen, gap FROM watch WHERE cluster = ?").all(clusterId) as readonly {
     began: number;
     seen: number;
@@ -327,7 +299,7 @@ function readMonitoringPeriods(
  * caller can detect truncation.
  */
 function readEpisodes(
-  database: DatabaseSyncInstance,
+  database: HistoryTables,
   clusterId: string,
   { fromMs, untilMs }: TimeInterval,
   of: "states" | "lines",
@@ -348,7 +320,7 @@ function readEpisodes(
     told: string;
   }[];
   return rows.flatMap(({ began, key, watch, ended, told }) => {
-    // Skip rows that do not match the event schema, such as those written by a newer version of Evenkeel.
+    // A row that was rescued from a corrupt file may be garbled.
     const read = historyEventSchema.safeParse(JSON.parse(told));
     return read.success
       ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: redactAll(read.data) }]

@@ -1,9 +1,7 @@
-import { existsSync } from "node:fs";
 import type { Message } from "../../contract/i18n/message";
 import { jobRunSchema, type JobRun } from "../../contract/model/jobs";
 import { stringifyRecord } from "../files/storable-json";
-import { createSqliteFile, runInTransaction, type SqliteFileOptions } from "./sqlite-file";
-import { describeDatabaseFailure } from "./store-error";
+import type { HistoryDeps } from "./history";
 
 /** The ended runs of batch jobs. Only the process that watches writes them. */
 export interface JobRunStore {
@@ -13,31 +11,25 @@ export interface JobRunStore {
   /** Returns why the last write failed, or null. */
   findWriteProblem(): Message | null;
   forget(clusterId: string): Promise<void>;
-  close(): Promise<void>;
 }
 
-const layout = `
-  CREATE TABLE IF NOT EXISTS runs (
-    cluster TEXT NOT NULL, id TEXT NOT NULL, run TEXT NOT NULL, PRIMARY KEY (cluster, id)
-  ) STRICT;`;
-
-export function createJobRunStore(deps: Omit<SqliteFileOptions, "layout" | "afterRescue">): JobRunStore {
-  const file = createSqliteFile({ ...deps, layout }, (database) => database);
+export function createJobRunStore(deps: HistoryDeps): JobRunStore {
+  const file = deps.database.openPart("jobs", (database) => database);
   let writeProblem: Message | null = null;
 
   return {
     list: async (clusterId) => {
-      if (!existsSync(deps.path)) return [];
+      if (!file.exists()) return [];
       const rows = await file.use(
         (database) => database.prepare("SELECT run FROM runs WHERE cluster = ?").all(clusterId) as { run: string }[],
       );
-      // A run in a form that only a later version knows is left out.
+      // A row that was rescued from a corrupt file may be garbled.
       return rows.flatMap(({ run }) => jobRunSchema.safeParse(JSON.parse(run)).data ?? []);
     },
     save: async (clusterId, added, removedIds) => {
       try {
         await file.use((database) =>
-          runInTransaction(database, () => {
+          database.transact(() => {
             const remove = database.prepare("DELETE FROM runs WHERE cluster = ? AND id = ?");
             for (const id of removedIds) remove.run(clusterId, id);
             const insert = database.prepare("INSERT OR REPLACE INTO runs VALUES (?, ?, ?)");
@@ -46,14 +38,15 @@ export function createJobRunStore(deps: Omit<SqliteFileOptions, "layout" | "afte
         );
         writeProblem = null;
       } catch (error) {
-        writeProblem = describeDatabaseFailure("past", deps.path, error);
+        writeProblem = file.describeFailure(error);
       }
     },
     findWriteProblem: () => writeProblem,
     forget: async (clusterId) => {
-      if (!existsSync(deps.path)) return;
-      await file.use((database) => database.prepare("DELETE FROM runs WHERE cluster = ?").run(clusterId));
+      if (!file.exists()) return;
+      await file.use((database) =>
+        database.transact(() => database.prepare("DELETE FROM runs WHERE cluster = ?").run(clusterId)),
+      );
     },
-    close: () => file.close(),
   };
 }

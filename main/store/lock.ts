@@ -1,9 +1,10 @@
+import { randomUUID } from "node:crypto";
 import { linkSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
-import { currentFormatVersion } from "../files/format-version";
 import { createFileDurably } from "../files/durable-write";
 import { renameWithRetry } from "../files/file-in-use";
 import { createLocalSystemInfo, readFileOrNull, type LocalSystemInfo } from "./local-system";
+import { StoreError } from "./store-error";
 
 /**
  * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
@@ -11,24 +12,15 @@ import { createLocalSystemInfo, readFileOrNull, type LocalSystemInfo } from "./l
  */
 export interface LockHolder {
   readonly host: string;
-  /**
-   * The machine ID, which is independent of the host name. Null if the machine has none or an older version wrote the
-   * lock.
-   */
+  /** The machine ID, which is independent of the host name. Null if the machine has none. */
   readonly machine: string | null;
-  /**
-   * The boot ID, which is unique even among cloned machines. Null if the system does not report it or an older version
-   * wrote the lock.
-   */
+  /** The boot ID, which is unique even among cloned machines. Null if the system does not report it. */
   readonly boot: string | null;
   readonly pid: number;
   readonly startedAt: string | null;
-  /**
-   * The process's start time in Unix milliseconds, used to detect PID reuse on systems other than Linux. Null if an
-   * older version of Evenkeel wrote the lock.
-   */
+  /** The process's start time in Unix milliseconds, used to detect PID reuse on systems other than Linux. */
   readonly startedAtMs: number | null;
-  /** The system's uptime when the lock was taken, or null if an older version wrote the lock. */
+  /** The system's uptime when the lock was taken. */
   readonly uptimeSeconds: number | null;
   /** A unique value for each acquisition of the lock, so that two holders in the same process can be distinguished. */
   readonly token: string;
@@ -67,7 +59,7 @@ export function tryAcquireLock(path: string, token: string, system = localSystem
   try {
     // Flush the content before linking the file into place, so that a power failure cannot leave a lock without an
     // owner.
-    createFileDurably(own, Buffer.from(JSON.stringify({ ...self, format: currentFormatVersion })));
+    createFileDurably(own, Buffer.from(JSON.stringify(self)));
     for (let attempt = 0; attempt < 3; attempt += 1) {
       if (tryLink(own, path)) return { kind: "held", release: () => release(path, token) };
       const text = readFileOrNull(path);
@@ -81,10 +73,29 @@ export function tryAcquireLock(path: string, token: string, system = localSystem
   }
 }
 
-/** Returns true if a running process holds the lock. Writes nothing. */
-export function isLockHeld(path: string): boolean {
+/** The migration of a large history takes about a minute. */
+const maxWaitMs = 300_000;
+const waitPauseMs = 50;
+
+/** Blocks until the lock is free, and returns the function that releases it. Throws StoreError if it stays taken. */
+export function waitForLock(path: string): () => void {
+  for (let waitedMs = 0; ; waitedMs += waitPauseMs) {
+    const lock = tryAcquireLock(path, randomUUID());
+    if (lock.kind === "held") return lock.release;
+    if (waitedMs >= maxWaitMs)
+      throw new StoreError("in-use", { lock: path, pid: lock.by?.pid ?? "?", host: lock.by?.host ?? "?" });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitPauseMs);
+  }
+}
+
+/** Returns null unless a running process holds the lock. Writes nothing. */
+export function findLockHolder(path: string): { readonly by: LockHolder | null } | null {
   const text = readFileOrNull(path);
-  return text !== null && isBusy(text, localSystem);
+  return text !== null && isBusy(text, localSystem) ? { by: parseLockHolder(text) } : null;
+}
+
+export function isLockHeld(path: string): boolean {
+  return findLockHolder(path) !== null;
 }
 
 function tryLink(own: string, path: string): boolean {
@@ -146,11 +157,7 @@ function isBusy(text: string, system: LocalSystemInfo): boolean {
   return by === null ? !isCorruptLock(text) : isHolderAlive(by, system);
 }
 
-/**
- * Returns true if the lock file is not valid JSON, for example because it is empty, zero-filled or truncated. Only an
- * older version of Evenkeel can leave such a file, and only after a power failure, so the lock's holder is no longer
- * running.
- */
+/** A lock is complete before it gets its name, so one that is not valid JSON was damaged by a crash, and has no holder. */
 function isCorruptLock(text: string): boolean {
   try {
     JSON.parse(text);

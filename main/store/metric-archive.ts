@@ -1,9 +1,8 @@
 // Keeps hourly values of each cluster's key metrics for thirteen months, for monthly and yearly reports.
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import type { KeySeries } from "../../contract/logic/statements/key-metrics";
 import type { TimeInterval } from "../../contract/model/history/event-history";
 import type { MetricMeanMaxPoint } from "../../contract/model/history/metric-history";
-import { runInTransaction } from "./sqlite-file";
+import type { HistoryTables } from "./history";
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 /** Each series is a ring of this many days, so a clock that jumps overwrites one day at a time and nothing else. */
@@ -13,13 +12,6 @@ const sourceRing = 2;
 /** A day is 24 pairs of 32-bit floats: the hour's mean and maximum, or NaN if it has no reading. */
 const hourBytes = 8;
 
-/** A row names its series, because the `series` table forgets a series after eight days without a sample. */
-export const archiveTableSql = `
-  CREATE TABLE IF NOT EXISTS archive (
-    cluster TEXT NOT NULL, name TEXT NOT NULL, slot INTEGER NOT NULL, day INTEGER NOT NULL, hours BLOB NOT NULL,
-    PRIMARY KEY (cluster, name, slot)
-  ) STRICT, WITHOUT ROWID;`;
-
 export interface MetricArchive {
   /** Copies the finished days that the ten-minute buffer still holds. A day that is stored already is left as it is. */
   save(clusterId: string, series: readonly KeySeries[], nowMs: number): void;
@@ -27,7 +19,7 @@ export interface MetricArchive {
   read(clusterId: string, series: KeySeries, interval: TimeInterval): readonly MetricMeanMaxPoint[];
 }
 
-export function openMetricArchive(database: DatabaseSyncInstance): MetricArchive {
+export function openMetricArchive(database: HistoryTables): MetricArchive {
   const selectSteps = database.prepare(
     `SELECT at AS atMs, total / count AS mean, high FROM step
      WHERE series = (SELECT id FROM series WHERE cluster = ? AND name = ?) AND ring = ${sourceRing}`,
@@ -42,14 +34,8 @@ export function openMetricArchive(database: DatabaseSyncInstance): MetricArchive
      ON CONFLICT DO UPDATE SET day = excluded.day, hours = excluded.hours WHERE day < excluded.day OR day >= ?6`,
   );
 
-  function readRecentHours(clusterId: string, { series, parts, isTotal }: KeySeries): readonly MetricMeanMaxPoint[] {
-    const readSteps = (name: string) => selectSteps.all(clusterId, name) as readonly MetricMeanMaxPoint[];
-    const steps = readSteps(series);
-    // Earlier versions stored only the series of each server. Checking a few of them saves reading all in a large cluster.
-    const firstMs = Math.min(...steps.map(({ atMs }) => atMs));
-    const hasEarlierParts = parts.slice(0, 3).some((name) => readSteps(name).some(({ atMs }) => atMs < firstMs));
-    const earlier = hasEarlierParts ? parts.flatMap(readSteps).filter(({ atMs }) => atMs < firstMs) : [];
-    return averageByHour([...combineServers(earlier, isTotal), ...steps]);
+  function readRecentHours(clusterId: string, { series }: KeySeries): readonly MetricMeanMaxPoint[] {
+    return averageByHour(selectSteps.all(clusterId, series) as readonly MetricMeanMaxPoint[]);
   }
 
   return {
@@ -65,7 +51,7 @@ export function openMetricArchive(database: DatabaseSyncInstance): MetricArchive
             .filter(({ day }) => day < today),
         );
       if (rows.length === 0) return;
-      runInTransaction(database, () => {
+      database.transact(() => {
         for (const { name, day, hours } of rows)
           insertDay.run(clusterId, name, day % slots, day, encodeDay(hours), today);
       });
@@ -103,14 +89,6 @@ function sumMeans(points: readonly MetricMeanMaxPoint[]): number {
 
 function findHigh(points: readonly MetricMeanMaxPoint[]): number {
   return Math.max(...points.map(({ high }) => high));
-}
-
-/** The servers need not peak at the same moment, so their maximums are not added. */
-function combineServers(steps: readonly MetricMeanMaxPoint[], isTotal: boolean): readonly MetricMeanMaxPoint[] {
-  return [...groupPoints(steps, 1)].map(([atMs, servers]) => {
-    const mean = isTotal ? sumMeans(servers) : Math.max(...servers.map((one) => one.mean));
-    return { atMs, mean, high: Math.max(mean, findHigh(servers)) };
-  });
 }
 
 function averageByHour(steps: readonly MetricMeanMaxPoint[]): readonly MetricMeanMaxPoint[] {

@@ -1,4 +1,4 @@
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import type { HistoryTables } from "./history";
 import type { HourlyMetricRange } from "../../contract/model/history/metric-history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
@@ -33,7 +33,7 @@ const aggregateHourSql = `
  * hourly values are computed from per-minute data when they are read.
  */
 export function createHourlyMetricReader(
-  database: DatabaseSyncInstance,
+  database: HistoryTables,
 ): (id: number, nowMs: number) => readonly HourlyMetricRange[] {
   const make = database.prepare(aggregateHourSql);
   const isMade = database.prepare(`SELECT 1 FROM step WHERE series = ? AND ring = ${ring} AND slot = ? AND at = ?`);

@@ -1,5 +1,4 @@
-import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { runInTransaction, getDatabaseUsedBytes } from "./sqlite-file";
+import type { HistoryTables } from "./history";
 
 const pruneThreshold = 0.8;
 const minRetentionMs = 3_600_000;
@@ -9,10 +8,7 @@ const minRetentionMs = 3_600_000;
  * per-server or per-host series, round-robin, and deletes a quarter of their rows. Old high-resolution rows go first,
  * because forecasts need the coarse data. Cluster-wide series and the last hour of data are always kept.
  */
-export function createMetricPruner(
-  database: DatabaseSyncInstance,
-  maxBytes: number,
-): (count: number, nowMs: number) => void {
+export function createMetricPruner(database: HistoryTables): (count: number, nowMs: number) => void {
   const next = database.prepare(
     "SELECT id FROM series WHERE id > ? AND (name LIKE 'member/%' OR name LIKE 'node/%' OR name LIKE 'limit/%') ORDER BY id LIMIT ?",
   );
@@ -24,9 +20,9 @@ export function createMetricPruner(
   );
   let lastId = 0;
   return (count, nowMs) => {
-    if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
+    if (database.measureBytes() <= pruneThreshold * database.maxBytes) return;
     const due = next.all(lastId, count) as readonly { id: number }[];
-    runInTransaction(database, () => due.forEach(({ id }) => shorten.run(id, nowMs - minRetentionMs)));
+    database.transact(() => due.forEach(({ id }) => shorten.run(id, nowMs - minRetentionMs)));
     lastId = due[count - 1]?.id ?? 0;
   };
 }

@@ -1,5 +1,5 @@
 import { setImmediate as pause } from "node:timers/promises";
-import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
+import type { StatementSyncInstance } from "@photostructure/sqlite";
 import type { KeySeries } from "../../contract/logic/statements/key-metrics";
 import type { Assessment } from "../../contract/model/assessment";
 import type { TimeInterval } from "../../contract/model/history/event-history";
@@ -10,14 +10,12 @@ import type {
   MetricMinMeanMaxPoint,
   HourlyMetricRange,
 } from "../../contract/model/history/metric-history";
-import { createMessage, type Message } from "../../contract/i18n/message";
-import { findQuarantinedSince } from "./corruption-log";
-import { type MetricArchive, archiveTableSql, openMetricArchive } from "./metric-archive";
+import type { Message } from "../../contract/i18n/message";
+import { type MetricArchive, openMetricArchive } from "./metric-archive";
 import { extractMetricSamples, listKeySeries } from "./metric-samples";
 import { createHourlyMetricReader } from "./metric-hours";
 import { createMetricPruner } from "./metric-pruning";
-import { type SqliteFileOptions, runInTransaction, createSqliteFile } from "./sqlite-file";
-import { describeDatabaseFailure } from "./store-error";
+import type { HistoryDeps, HistoryTables } from "./history";
 
 /** Stores metric history in fixed-length ring buffers, so that its size is bounded. */
 export interface MetricHistoryStore {
@@ -39,7 +37,6 @@ export interface MetricHistoryStore {
   /** Returns why the last write failed, or null. */
   findWriteProblem(): Message | null;
   forget(clusterId: string): Promise<void>;
-  close(): Promise<void>;
 }
 
 export interface ArchivedMetrics {
@@ -47,8 +44,6 @@ export interface ArchivedMetrics {
   readonly points: readonly (readonly MetricMeanMaxPoint[])[];
   readonly problem: Message | null;
 }
-
-export type MetricHistoryDeps = Omit<SqliteFileOptions, "layout" | "afterRescue">;
 
 /** The ring buffers, from the finest resolution and shortest retention to the coarsest and longest. */
 const rings = [
@@ -75,24 +70,6 @@ const readBatchSize = 50;
  */
 const writeBatchSize = 5_000;
 
-const layout = `
-  CREATE TABLE IF NOT EXISTS series (
-    id INTEGER PRIMARY KEY, cluster TEXT NOT NULL, name TEXT NOT NULL, newest INTEGER, UNIQUE (cluster, name)
-  ) STRICT;
-  CREATE TABLE IF NOT EXISTS step (
-    series INTEGER NOT NULL, ring INTEGER NOT NULL, slot INTEGER NOT NULL,
-    at INTEGER NOT NULL, low REAL NOT NULL, high REAL NOT NULL, total REAL NOT NULL, count INTEGER NOT NULL,
-    PRIMARY KEY (series, ring, slot)
-  ) STRICT, WITHOUT ROWID;${archiveTableSql}`;
-
-/** The ID of a lost series will be given to another one. */
-const afterRescue = "DELETE FROM step WHERE series NOT IN (SELECT id FROM series)";
-
-/** Migrates a database from an older version, which did not record when each series was last updated. */
-const addNewestColumnSql = `
-  ALTER TABLE series ADD COLUMN newest INTEGER;
-  UPDATE series SET newest = (SELECT max(at) FROM step WHERE step.series = series.id AND ring = ${rings.length - 1});`;
-
 /**
  * SQL that writes a sample to its slot in each ring buffer. If the slot holds the same time interval, the values are merged;
  * otherwise the old values are overwritten.
@@ -118,7 +95,7 @@ interface BufferedSample {
 }
 
 interface OpenDatabase {
-  readonly database: DatabaseSyncInstance;
+  readonly database: HistoryTables;
   readonly addSeries: StatementSyncInstance;
   readonly findSeries: StatementSyncInstance;
   readonly seeSeries: StatementSyncInstance;
@@ -142,13 +119,9 @@ interface ExpiredSeries {
   readonly ids: Set<number>;
 }
 
-/**
- * Creates the metric history store. The database is opened on first use, so that startup is not delayed and does not
- * fail if SQLite cannot be loaded.
- */
-export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistoryStore {
+export function createMetricHistoryStore(deps: HistoryDeps): MetricHistoryStore {
   let buffered = new Map<string, BufferedSample>();
-  const file = createSqliteFile({ ...deps, layout, afterRescue }, (database) => prepare(database, deps));
+  const file = deps.database.openPart("metrics", (database) => prepare(database, deps));
   let problem: Message | null = null;
   let timer: NodeJS.Timeout | null = null;
   let writing = Promise.resolve();
@@ -164,7 +137,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     try {
       await file.use(work);
     } catch (error) {
-      problem = describeDatabaseFailure("history", deps.path, error);
+      problem = file.describeFailure(error);
     }
   };
   /** Returns false if a cluster's days could not be saved. They stay in the ten-minute buffer for the next attempt. */
@@ -231,7 +204,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
         gapMs: 2.5 * Math.max(stepMs, paceMs),
         untilMs,
         series: found,
-        problem: problem ?? describeDamageSince(deps.path, fromMs),
+        problem: problem ?? file.describeDamageSince(fromMs),
       };
     },
     days: async (clusterId, series) => {
@@ -248,7 +221,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
       const nowMs = deps.nowMs();
       for (let from = 0; from < series.length; from += readBatchSize) {
         await withDatabase((store) =>
-          runInTransaction(store.database, () => {
+          store.database.transact(() => {
             for (const name of series.slice(from, from + readBatchSize)) {
               const known = store.findSeries.get(clusterId, name) as { id: number } | undefined;
               if (known !== undefined) found.set(name, store.readHourlyMetrics(known.id, nowMs));
@@ -265,7 +238,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
       await withDatabase(({ archive }) => {
         points = series.map((one) => archive.read(clusterId, one, interval));
       });
-      return { points, problem: problem ?? describeDamageSince(deps.path, interval.fromMs) };
+      return { points, problem: problem ?? file.describeDamageSince(interval.fromMs) };
     },
     findWriteProblem: () => problem,
     forget: async (clusterId) => {
@@ -273,22 +246,15 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
       dueForArchive.delete(clusterId);
       archivedHours.delete(clusterId);
       await writing;
-      await withDatabase(({ database }) => {
-        database.prepare("DELETE FROM step WHERE series IN (SELECT id FROM series WHERE cluster = ?)").run(clusterId);
-        database.prepare("DELETE FROM series WHERE cluster = ?").run(clusterId);
-        database.prepare("DELETE FROM archive WHERE cluster = ?").run(clusterId);
-      });
-    },
-    close: async () => {
-      await flush();
-      await file.close();
+      await withDatabase(({ database }) =>
+        database.transact(() => {
+          database.prepare("DELETE FROM step WHERE series IN (SELECT id FROM series WHERE cluster = ?)").run(clusterId);
+          database.prepare("DELETE FROM series WHERE cluster = ?").run(clusterId);
+          database.prepare("DELETE FROM archive WHERE cluster = ?").run(clusterId);
+        }),
+      );
     },
   };
-}
-
-function describeDamageSince(path: string, fromMs: number): Message | null {
-  const aside = findQuarantinedSince(path, fromMs);
-  return aside === null ? null : createMessage("store/history-damaged", { path: aside });
 }
 
 function floorToStep(atMs: number, stepMs: number): number {
@@ -328,13 +294,7 @@ function bufferSample(
   bufferedEntry.count += 1;
 }
 
-function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHistoryDeps): OpenDatabase {
-  const keepsNewest = database.prepare("SELECT 1 FROM pragma_table_info('series') WHERE name = 'newest'");
-  if (keepsNewest.get() === undefined)
-    runInTransaction(database, () => {
-      // Check again inside the transaction, because another process may have migrated the database first.
-      if (keepsNewest.get() === undefined) database.exec(addNewestColumnSql);
-    });
+function prepare(database: HistoryTables, { nowMs }: HistoryDeps): OpenDatabase {
   return {
     database,
     addSeries: database.prepare("INSERT INTO series (cluster, name) VALUES (?, ?) ON CONFLICT DO NOTHING"),
@@ -349,13 +309,13 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHist
        FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
     ),
     readHourlyMetrics: createHourlyMetricReader(database),
-    pruneMetrics: createMetricPruner(database, maxBytes),
+    pruneMetrics: createMetricPruner(database),
     expiredSeries: findExpiredSeries(database, nowMs()),
     archive: openMetricArchive(database),
   };
 }
 
-function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): ExpiredSeries {
+function findExpiredSeries(database: HistoryTables, nowMs: number): ExpiredSeries {
   // Ignore timestamps in the future, which were recorded with a wrong clock.
   const lastSeen = database.prepare("SELECT max(newest) AS atMs FROM series WHERE newest <= ?");
   const { atMs } = lastSeen.get(nowMs) as { atMs: number | null };
@@ -414,7 +374,7 @@ function groupSamples(
 }
 
 function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): void {
-  runInTransaction(store.database, () => {
+  store.database.transact(() => {
     for (const one of points)
       store.addToStep.run(touchSeries(store, one), one.atMs, one.low, one.high, one.total, one.count);
   });
@@ -427,7 +387,7 @@ function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): v
 function deleteExpiredSeries({ database, expiredSeries }: OpenDatabase): void {
   const ids = [...expiredSeries.ids].slice(0, expiryBatchSize);
   if (ids.length === 0) return;
-  runInTransaction(database, () => {
+  database.transact(() => {
     // Check the timestamp again, because another process may have updated the series.
     const dropSeries = database.prepare("DELETE FROM series WHERE id = ? AND newest < ?");
     const dropSteps = database.prepare("DELETE FROM step WHERE series = ?");

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { existsSync, mkdirSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { mkdirSync } from "node:fs";
+import { dirname } from "node:path";
 import { renameWithRetry } from "../files/file-in-use";
 import { z } from "zod";
 import {
@@ -10,8 +10,11 @@ import {
   type SecretName,
 } from "../../contract/model/ssh/secrets";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { openJsonDocument, StoreError, type JsonDocument } from "./durable-file";
-import { secretsFormatVersion } from "./newer-data";
+import { readFormatVersion } from "../files/format-version";
+import { locateQuarantine } from "./corruption-log";
+import { readFileOrNull } from "./local-system";
+import { NewerFormatError, StoreError } from "./store-error";
+import { writeFileAtomically } from "./write-file";
 
 /** The operating system's key storage, such as a keyring or keychain. */
 export interface KeyStorage {
@@ -56,6 +59,8 @@ export interface SecretVault {
   close(): void;
 }
 
+/** The file has a format number of its own. */
+const secretsFormatVersion = 1;
 const base64 = z.string().regex(/^[A-Za-z0-9+/]+=*$/);
 const fileSchema = z
   .object({
@@ -87,24 +92,23 @@ export function createSecretVault(deps: {
   readonly nowMs: () => number;
 }): SecretVault {
   const { path, storage, nowMs } = deps;
-  let document: JsonDocument<VaultFile> | null = null;
   /** The decrypted key, cached together with its encrypted form. */
   let opened: { readonly sealed: string; readonly key: Buffer } | null = null;
   let moved: Message | null = null;
 
-  function getDocument(): JsonDocument<VaultFile> {
-    return (document ??= openJsonDocument(path, fileSchema, emptyVault, {
-      nowMs,
-      format: secretsFormatVersion,
-      noted: ({ fallback }) => {
-        if (fallback === "nothing")
-          moved = createMessage("store/secrets-damaged", { path, aside: join(dirname(path), "damaged") });
-      },
-    }));
+  /** A corrupt file is moved aside, never overwritten. */
+  function readContents(): VaultFile {
+    const text = readFileOrNull(path);
+    const contents = text === null ? emptyVault : parseVault(path, text);
+    if (contents === null) moved = createMessage("store/secrets-damaged", { path, aside: quarantineVault() });
+    return contents ?? emptyVault;
   }
 
-  function readContents(): VaultFile {
-    return getDocument().read();
+  /** The file needs no lock, because only the app adds secrets, and only one app runs for a data directory. */
+  function update(change: (now: VaultFile) => VaultFile): void {
+    const next = fileSchema.parse(change(readContents()));
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    writeFileAtomically(path, `${JSON.stringify(next, null, 2)}\n`);
   }
 
   /**
@@ -166,12 +170,10 @@ export function createSecretVault(deps: {
     }
   }
 
-  function quarantineVault(): void {
-    const directory = join(dirname(path), "damaged");
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    for (const one of [path, `${path}.bak`])
-      if (existsSync(one)) renameWithRetry(one, join(directory, `${basename(one)}.${nowMs()}`));
-    document = null;
+  function quarantineVault(): string {
+    const aside = locateQuarantine(path, nowMs());
+    renameWithRetry(path, aside);
+    return aside;
   }
 
   async function findDecryptionProblem(now: VaultFile): Promise<Message | null> {
@@ -217,7 +219,7 @@ export function createSecretVault(deps: {
       const { key, sealed } = await wrapWriteErrors(getOrCreateKey);
       const entry = encryptEntry(key, name, secret, nowMs());
       await wrapWriteErrors(() =>
-        getDocument().update((now) => ({
+        update((now) => ({
           ...now,
           key: sealed,
           // Keep the file's other entries only if the vault's encryption key has not changed, because they could not be
@@ -232,12 +234,8 @@ export function createSecretVault(deps: {
         const entries = name === null ? [] : now.entries.filter((one) => !isSameName(one.name, name));
         return { ...now, entries, key: entries.length === 0 ? null : now.key };
       };
-      return wrapWriteErrors(async () => {
-        readContents();
-        await getDocument().update(change);
-        // Write a second time. Each write keeps the previous content as `.bak`, so after the first write the backup
-        // still contains the deleted secret.
-        await getDocument().update(change);
+      return wrapWriteErrors(() => {
+        update(change);
         moved = null;
       });
     },
@@ -246,6 +244,19 @@ export function createSecretVault(deps: {
       opened = null;
     },
   };
+}
+
+/** Returns null if the text is corrupt. */
+export function parseVault(path: string, text: string): VaultFile | null {
+  try {
+    const stored: unknown = JSON.parse(text);
+    const format = readFormatVersion(stored);
+    if (format > secretsFormatVersion) throw new NewerFormatError(path, format, secretsFormatVersion);
+    return fileSchema.safeParse(stored).data ?? null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
 }
 
 /** Serializes a secret's name canonically. Parsing with the schema fixes the key order. */

@@ -1,4 +1,5 @@
 // Chooses the SQLite library. Both have the same interface and write the same files.
+import { createRequire } from "node:module";
 import type { DatabaseSync } from "@photostructure/sqlite";
 import { StoreError } from "./store-error";
 
@@ -7,11 +8,11 @@ interface SqliteDriver {
 }
 
 /** Node's own comes first, because it runs wherever Node does. The binding needs glibc 2.29, which RHEL 8 lacks. */
-export async function loadSqlite(): Promise<SqliteDriver> {
+export function loadSqlite(): SqliteDriver {
   const builtIn = loadBuiltIn();
   if (builtIn !== undefined) return builtIn;
   try {
-    return await import("@photostructure/sqlite");
+    return createRequire(import.meta.url)("@photostructure/sqlite") as SqliteDriver;
   } catch (error) {
     const [problem = ""] = (error as Error).message.split("\n");
     throw new StoreError("no-sqlite", { version: process.versions.node, problem });

@@ -1,10 +1,14 @@
 import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
 export type StoreErrorKind =
+  | "unreadable"
   | "unwritable"
   | "in-use"
   | "newer"
   | "no-sqlite"
+  | "upgrade-blocked"
+  | "upgrade-no-space"
+  | "upgrade-failed"
   | "audit-damaged"
   | "audit-unknown-record"
   | "secrets-no-desktop"
@@ -26,10 +30,7 @@ export class StoreError extends Error {
   }
 }
 
-/**
- * Thrown when a newer version of Evenkeel wrote the file. The file must not be changed, moved or replaced by its
- * backup.
- */
+/** Thrown when a newer version of Evenkeel wrote the file. The file must not be changed, moved or repaired. */
 export class NewerFormatError extends StoreError {
   constructor(
     readonly path: string,
@@ -39,13 +40,6 @@ export class NewerFormatError extends StoreError {
     super("newer", { path, format: String(format), supported: String(supported) });
     this.message = `${path} was written by a newer version of Evenkeel (format ${format})`;
   }
-}
-
-/** A library that cannot be loaded is no fault of the file or its disk. */
-export function describeDatabaseFailure(kind: "history" | "past", path: string, error: unknown): Message {
-  if (error instanceof StoreError && error.kind === "no-sqlite") return error.sentence;
-  const code = kind === "history" ? "store/history-unwritable" : "store/past-unwritable";
-  return createMessage(code, { path, problem: (error as Error).message });
 }
 
 const lastFailures = new Map<string, string>();

@@ -1,10 +1,9 @@
-import { existsSync, rmSync } from "node:fs";
 import { z } from "zod";
 import type { Cluster } from "../../contract/model/inventory";
 import { dataDifferenceSchema, verificationSummarySchema } from "../../contract/model/verification";
 import type { AnyEngine } from "../engine/api/engine";
 import { attachKnownDifferences } from "../engine/shared/verify/known-differences";
-import { openJsonDocument, type JsonDocument, type JsonDocumentOptions } from "../store/durable-file";
+import type { StateStore, StoredDocument } from "../store/state";
 
 const recordSchema = z.object({
   clusterId: z.string(),
@@ -13,68 +12,38 @@ const recordSchema = z.object({
   wanted: z.enum(["running", "paused"]).nullable(),
   history: z.array(verificationSummarySchema),
   differences: z.array(dataDifferenceSchema),
-  /** Only earlier versions add to this. */
-  accepted: z.array(
-    z.object({
-      code: z.string(),
-      findings: z.array(z.string()),
-      at: z.number(),
-      operator: z.string(),
-      reason: z.string(),
-    }),
-  ),
 });
 export type ComparisonRecord = z.infer<typeof recordSchema>;
 
-const detailKinds = ["data", "settings"] as const;
-
-/** Every poll reads a cluster's small record. The large results are in files of their own, which are read on request. */
+/** Every poll reads a cluster's small record. The large results are records of their own, which are read on request. */
 export interface ComparisonStore {
   read(clusterId: string): ComparisonRecord;
   update(clusterId: string, change: (now: ComparisonRecord) => Partial<ComparisonRecord>): Promise<void>;
-  openDetails<T>(clusterId: string, kind: (typeof detailKinds)[number], schema: z.ZodType<T>): JsonDocument<T | null>;
+  openDetails<T>(clusterId: string, kind: "data" | "settings", schema: z.ZodType<T>): StoredDocument<T | null>;
+  /** The process that verifies the cluster holds this lock. */
   getLockPath(clusterId: string): string;
-  forget(clusterId: string): Promise<void>;
 }
 
-export function openComparisonStore(
-  getDataPath: (file: string) => string,
-  options: Omit<JsonDocumentOptions<never>, "fallback">,
-): ComparisonStore {
-  const path = getDataPath("comparisons.json");
-  const document = openJsonDocument(path, z.array(recordSchema), [], options);
-  const locate = (clusterId: string, ending: string): string =>
-    getDataPath(`comparisons/${encodeURIComponent(clusterId)}.${ending}`);
-  const select = (all: readonly ComparisonRecord[], clusterId: string): ComparisonRecord =>
-    all.find((one) => one.clusterId === clusterId) ?? {
-      clusterId,
-      everyMs: null,
-      wanted: null,
-      history: [],
-      differences: [],
-      accepted: [],
-    };
+export function openComparisonStore(state: StateStore, getDataPath: (file: string) => string): ComparisonStore {
+  const records = state.openRecords({ kind: "comparison", schema: recordSchema });
+  const buildEmpty = (clusterId: string): ComparisonRecord => ({
+    clusterId,
+    everyMs: null,
+    wanted: null,
+    history: [],
+    differences: [],
+  });
   return {
-    read: (clusterId) => select(document.read(), clusterId),
+    read: (clusterId) => records.find(clusterId) ?? buildEmpty(clusterId),
     update: async (clusterId, change) => {
-      await document.update((all) => {
-        const now = select(all, clusterId);
-        const next = { ...now, ...change(now) };
-        return all.includes(now) ? all.map((one) => (one === now ? next : one)) : [...all, next];
+      await records.update(clusterId, (stored) => {
+        const now = stored ?? buildEmpty(clusterId);
+        return { ...now, ...change(now) };
       });
     },
-    // These files can be computed again, so a damaged one must not suspend automatic recovery as a damaged setting does.
     openDetails: (clusterId, kind, schema) =>
-      openJsonDocument(locate(clusterId, `${kind}.json`), schema.nullable(), null, {
-        ...options,
-        noted: ({ aside }) => console.error(`A damaged file was moved to ${aside}`),
-      }),
-    getLockPath: (clusterId) => locate(clusterId, "lock"),
-    forget: async (clusterId) => {
-      if (existsSync(path)) await document.update((all) => all.filter((one) => one.clusterId !== clusterId));
-      for (const kind of detailKinds)
-        for (const ending of ["json", "json.bak"]) rmSync(locate(clusterId, `${kind}.${ending}`), { force: true });
-    },
+      state.openDocument({ kind: `compared-${kind}`, schema: schema.nullable(), isDerived: true }, null, clusterId),
+    getLockPath: (clusterId) => getDataPath(`verify-${encodeURIComponent(clusterId)}.lock`),
   };
 }
 

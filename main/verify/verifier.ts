@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { VerificationStatus } from "../../contract/model/verification";
-import type { JsonDocument } from "../store/durable-file";
+import type { StoredDocument } from "../store/state";
 import { isLockHeld, tryAcquireLock } from "../store/lock";
 import { summarizeVerification, updateDifferences, verificationRunSchema, type VerificationRun } from "./run-state";
 import { RequestError } from "../ipc/dispatch";
@@ -145,7 +145,7 @@ function superviseRun(
   deps: ComparisonDeps,
   cluster: Cluster,
   run: VerificationRun,
-  file: JsonDocument<VerificationRun | null>,
+  file: StoredDocument<VerificationRun | null>,
 ): Omit<ActiveRun, "run"> {
   const { comparisons, clock } = deps;
   const { clusterId } = cluster;

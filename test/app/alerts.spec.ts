@@ -45,7 +45,7 @@ test("an alert channel can be added, tested and removed, and its secret is never
     await expect(channel).toContainText("The alert channel ops accepted the test message.");
     await channel.getByRole("button", { name: "Send report now" }).click();
     await expect(channel).toContainText("The channel ops accepted the report.");
-    expect(readFileSync(join(directory, "alert-channels.json"), "utf8")).not.toContain("s3cret");
+    expect(readFileSync(join(directory, "state.sqlite"), "latin1")).not.toContain("s3cret");
     await channel.getByRole("button", { name: "Remove" }).click();
     await channel.getByRole("button", { name: "Confirm removal" }).click();
     await expect(page.getByText("No alert channel is configured.")).toBeVisible();

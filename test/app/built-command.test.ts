@@ -7,7 +7,6 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { spawnSync } from "node:child_process";
@@ -22,6 +21,7 @@ import { startFleetSshd, writeFleetSshConfig } from "../../tools/bench/watched-f
 import { findFreePort } from "../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../tools/lab/redis-process";
 import { startMailServer } from "../unit/alerts/mail-server";
+import { writeRecord, readRecord } from "../../tools/lab/saved-state";
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-built-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -177,10 +177,7 @@ it.skipIf(getRedisServerPath() === null)(
     // A stopped process misses its poll, as an overloaded one does.
     await watch.ask("cluster:refresh", { clusterId: "kv" });
     process.kill(watch.pid, "SIGSTOP");
-    writeFileSync(
-      join(watch.directory, "preferences.json"),
-      JSON.stringify({ ...defaultPreferences, cycleSeconds: 20 }),
-    );
+    writeRecord(watch.directory, "preferences", { ...defaultPreferences, cycleSeconds: 20 });
     await pause(16_000).finally(() => process.kill(watch.pid, "SIGCONT"));
     const readRow = async () => (await watch.ask("fleet:read", undefined))[0];
     await expect.poll(async () => (await readRow()).pollDelayMs, { timeout: 30_000 }).toBeGreaterThan(10_000);
@@ -192,7 +189,7 @@ it.skipIf(getRedisServerPath() === null)(
 
     const { takenAt } = readCluster();
     expect(readCluster().takenAt).toBe(takenAt);
-    utimesSync(join(watch.directory, "inventory.json"), new Date(), new Date());
+    writeRecord(watch.directory, "inventory", readRecord(watch.directory, "inventory"));
     expect(readCluster().takenAt).toBeGreaterThan(takenAt);
   },
 );

@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import type { Cluster } from "../../contract/model/inventory";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
+import { readRecord, writeRecord } from "../../tools/lab/saved-state";
 
 test.describe.configure({ mode: "serial" });
 
@@ -25,7 +26,7 @@ test.beforeAll(async () => {
     members: names.map((node) => ({ member: node, node, settings: { name: node, port: 2379, tls: true } })),
     addedAt: 0,
   };
-  writeFileSync(join(directory, "inventory.json"), JSON.stringify([cluster]));
+  writeRecord(directory, "inventory", [cluster]);
   writeFileSync(join(directory, "ssh_config"), "");
   writeFileSync(join(directory, "url"), "http://127.0.0.1:1/");
   const channel = ["alerts", "add", "ops", "webhook", "--url", `file:${directory}/url`, "--cluster", "registry"];
@@ -43,8 +44,7 @@ async function seen(name: string): Promise<void> {
   expect(await findAccessibilityProblems(launched.page)).toEqual([]);
 }
 
-const kept = (): readonly Cluster[] =>
-  JSON.parse(readFileSync(join(directory, "inventory.json"), "utf8")) as readonly Cluster[];
+const kept = (): readonly Cluster[] => readRecord(directory, "inventory") as readonly Cluster[];
 
 test("a member's discovered setting can be overridden, is shown next to the override, and can be restored", async () => {
   const { page } = launched;

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
+import { writeRecord } from "../../tools/lab/saved-state";
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-faults-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -15,7 +16,7 @@ function printReport(name: string, injection: string) {
   const nodes = [{ node: "kv", login: { host: "kv" } }];
   const cluster = { clusterId: "kv", name: "kv", engine: "redis-replication", nodes, members, addedAt: 0 };
   const [preload, config, pdf] = [".cjs", ".config", ".pdf"].map((suffix) => join(directory, name + suffix));
-  writeFileSync(join(directory, "inventory.json"), JSON.stringify([cluster]));
+  writeRecord(directory, "inventory", [cluster]);
   writeFileSync(config, "Host *\n  ProxyCommand false\n  IdentityAgent none\n", { mode: 0o600 });
   writeFileSync(preload, injection);
   const switches = ["--no-sandbox", "--ozone-platform=headless", "--disable-gpu", "--log-level=3", "-r", preload];

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
@@ -12,6 +12,7 @@ import { findActionsButton } from "../../tools/demo/navigation";
 import { pressButton } from "./keyboard";
 import { launchApp, type LaunchedApp } from "./launch";
 import { checkAllAppearances } from "./appearance";
+import { writeRecord, readRecord } from "../../tools/lab/saved-state";
 
 test.describe.configure({ mode: "serial" });
 
@@ -37,7 +38,7 @@ async function chosen(path: string | null): Promise<void> {
 }
 
 function kept(): string {
-  return readFileSync(join(directory, "hosts.json"), "utf8");
+  return JSON.stringify(readRecord(directory, "hosts"), null, 2);
 }
 
 test("an import is previewed and changes nothing until it is accepted, using only the keyboard", async () => {
@@ -196,7 +197,7 @@ test("an import is refused while a recovery is in doubt, and the dialog names th
   for (const button of ["Import hosts", "Choose a file…", "Apply these changes"]) await pressButton(page, button);
   await expect(page.getByRole("alert")).toContainText("A recovery is in progress on orders. Nothing was imported");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("ops@web1");
-  expect(() => readFileSync(join(directory, "recovering", "hosts.json"))).toThrow("ENOENT");
+  expect(readRecord(join(directory, "recovering"), "hosts")).toBeNull();
   await checkAllAppearances(page, "12-import-refused");
 });
 
@@ -222,5 +223,5 @@ async function leaveRecovery(at: string): Promise<void> {
     ],
     addedAt: 0,
   };
-  writeFileSync(join(at, "inventory.json"), JSON.stringify([cluster]));
+  writeRecord(at, "inventory", [cluster]);
 }

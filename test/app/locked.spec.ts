@@ -9,6 +9,7 @@ import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { exportReportAs, openPage } from "../../tools/demo/navigation";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
+import { writeRecord, readRecord } from "../../tools/lab/saved-state";
 
 test.describe.configure({ mode: "serial" });
 
@@ -35,7 +36,7 @@ test.beforeAll(async () => {
     members: [{ member: hostile, node: hostile, settings }],
     addedAt: 0,
   };
-  writeFileSync(join(directory, "inventory.json"), JSON.stringify([cluster]));
+  writeRecord(directory, "inventory", [cluster]);
   writeFileSync(join(directory, "ssh_config"), "");
   launched = await launchApp(directory, join(directory, "ssh_config"), { provokesErrors: true });
   await expect(launched.page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
@@ -383,7 +384,7 @@ async function readState(): Promise<unknown> {
     preferences: await window.evenkeel.request["preferences:read"](undefined),
     questions: await window.evenkeel.request["question:list"](undefined),
   }));
-  return { ...seen, core: await corePid(), inventory: readFileSync(join(directory, "inventory.json"), "utf8") };
+  return { ...seen, core: await corePid(), inventory: readRecord(directory, "inventory") };
 }
 
 async function corePid(): Promise<number> {

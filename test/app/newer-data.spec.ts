@@ -10,8 +10,8 @@ import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 for (const command of [[], ["list"]])
   test(`the app, started with [${command.join()}], reports data from a newer version and leaves it byte-identical`, async () => {
     const data = mkdtempSync(join(tmpdir(), "evenkeel-newer-"));
-    const inventory = JSON.stringify({ format: currentFormatVersion + 1, clusters: [] });
-    writeFileSync(join(data, "inventory.json"), inventory);
+    const marker = JSON.stringify({ format: currentFormatVersion + 1 });
+    writeFileSync(join(data, "format.json"), marker);
     const child = spawn(electronProgram(), ["--no-sandbox", ".", ...command], {
       env: { ...process.env, EVENKEEL_USER_DATA: data, LANG: "en_US.UTF-8" },
     });
@@ -19,15 +19,12 @@ for (const command of [[], ["list"]])
     let text = "";
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += String(piece)));
     try {
-      await expect.poll(() => text, { timeout: 60_000 }).toMatch(/inventory\.json was written by a newer version/);
+      await expect.poll(() => text, { timeout: 60_000 }).toMatch(/marker\.json was written by a newer version/);
       // Without a command, the message box stays open until it is dismissed.
       if (command.length === 0) child.kill();
       const [exitCode] = await exited;
       if (command.length > 0) expect(exitCode).toBe(3);
-      expect([readdirSync(data), readFileSync(join(data, "inventory.json"), "utf8")]).toEqual([
-        ["inventory.json"],
-        inventory,
-      ]);
+      expect([readdirSync(data), readFileSync(join(data, "format.json"), "utf8")]).toEqual([["format.json"], marker]);
     } finally {
       child.kill("SIGKILL");
       rmSync(data, { recursive: true, force: true });

@@ -265,7 +265,7 @@ test("hostile arguments and environment start nothing but the app", async () => 
     expect(existsSync(marker)).toBe(false);
     expect(installed.said()).not.toContain("Debugger listening");
     // The installed app must ignore the data directory override that tests use.
-    expect(existsSync(join(directory, "preferences.json"))).toBe(false);
+    expect(existsSync(join(directory, "state.sqlite"))).toBe(false);
     expect(existsSync(join(directory, "journal.log"))).toBe(false);
   } finally {
     await installed.stop();

@@ -24,28 +24,28 @@ test("quitting the app removes the journal lock, so the next instance can use th
 });
 
 test("corrupt settings are reported until acknowledged, and the app stays read-only until the user changes that", async () => {
-  writeFileSync(join(directory, "preferences.json"), "{");
+  writeFileSync(join(directory, "state.sqlite"), "not a database".repeat(100));
   const first = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(first.page.getByText("Evenkeel stays in read-only mode")).toBeVisible();
+  await expect(first.page.getByText("Evenkeel is now read-only")).toBeVisible();
   expect(await findAccessibilityProblems(first.page)).toEqual([]);
   await first.app.close();
 
   const second = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(second.page.getByText("Evenkeel stays in read-only mode")).toBeVisible();
+  await expect(second.page.getByText("Evenkeel is now read-only")).toBeVisible();
   await second.page.getByRole("button", { name: "Acknowledge" }).click();
-  await expect(second.page.getByText("Evenkeel stays in read-only mode")).toBeHidden();
+  await expect(second.page.getByText("Evenkeel is now read-only")).toBeHidden();
   await second.page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await expect(second.page.getByRole("switch", { name: /read-only mode/i })).toBeChecked();
   await second.app.close();
 });
 
 test("a core that cannot start reports the reason, and starts once the cause is fixed", async () => {
-  // Creates a directory where the inventory file should be.
-  const blockingPath = join(directory, "inventory.json", "x");
+  // Creates a directory where the state database should be.
+  const blockingPath = join(directory, "state.sqlite", "x");
   mkdirSync(blockingPath, { recursive: true });
   const { app, page } = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(page.getByText("background process cannot start")).toBeVisible();
-  rmSync(join(directory, "inventory.json"), { recursive: true });
+  await expect(page.getByText("state.sqlite cannot be read")).toBeVisible();
+  rmSync(join(directory, "state.sqlite"), { recursive: true });
   await expect(page.getByText("background process has stopped")).toBeHidden({ timeout: 40_000 });
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
   await app.close();

@@ -1,16 +1,14 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import type { Cluster } from "../../contract/model/inventory";
 import { openPage } from "../../tools/demo/navigation";
 import { saveScreenshot } from "./launch";
 import { checkAllAppearances } from "./appearance";
 import { setUpAppFixture } from "./world";
+import { readRecord } from "../../tools/lab/saved-state";
 
 const world = setUpAppFixture();
 
-const kept = (): Cluster | undefined =>
-  (JSON.parse(readFileSync(join(world().directory, "inventory.json"), "utf8")) as Cluster[])[0];
+const kept = (): Cluster | undefined => (readRecord(world().directory, "inventory") as Cluster[])[0];
 const transportsKept = (): readonly unknown[] | undefined => kept()?.nodes.map(({ login }) => login.transport);
 
 test("a cluster is added over a manually chosen transport, which is saved for each of its hosts", async () => {

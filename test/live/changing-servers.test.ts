@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createInstallation } from "../../tools/lab/installation";
 import { checkLabRequirements, startLab } from "../../tools/lab/start-lab";
+import { readRecord } from "../../tools/lab/saved-state";
 
 const patient = { timeout: 150_000, interval: 3_000 };
 const whyNot = checkLabRequirements("redis-replication");
@@ -33,7 +34,10 @@ describe.skipIf(whyNot !== null)(`servers that change ${whyNot ?? ""}`, { timeou
     );
     await evenkeel.run("check", "cache");
     expect(await readSetting("cache", "g2", "dataDirectory")).toBe("/var/lib/redis/moved");
-    const readTimes = () => readFileSync(`${evenkeel.directory}/followed.json`, "utf8");
+    const readTimes = () =>
+      JSON.stringify(
+        readRecord(evenkeel.directory, "followed", readRecord(evenkeel.directory, "inventory")[0].clusterId),
+      );
     const before = readTimes();
     await evenkeel.run("check", "cache");
     expect(readTimes()).toBe(before);

@@ -2,7 +2,6 @@ import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
 import { password, drillTargets } from "../../tools/drill/targets";
-import { findInitProcess } from "../../tools/lab/hosts/host";
 import { checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { summarizeRun, listAvailableTargets, type LabConsole } from "../../tools/lab/console";
 import { startDedicatedCluster, listInvocationIds } from "./own-cluster";
@@ -19,15 +18,9 @@ const sql = (lab: Lab, host: string, text: string): Promise<string> =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
 
 /** Runs the action and expects that it restarted each of these units. */
-async function expectRollingRestart(
-  lab: Lab,
-  console: LabConsole,
-  units: string,
-  action: string,
-  command?: string,
-): Promise<RunRecord> {
+async function expectRollingRestart(lab: Lab, console: LabConsole, units: string, action: string): Promise<RunRecord> {
   const before = await listInvocationIds(lab, units);
-  const run = await console.recover(action, "all", command);
+  const run = await console.recover(action, "all");
   expect(summarizeRun(run)).toBe("done");
   expect(new Set([...before, ...(await listInvocationIds(lab, units))]).size).toBe(2 * turnsOf(run).length);
   return run;
@@ -138,16 +131,10 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect([typeof count, back.risk, summarizeRun(back)]).toEqual(["number", count === 0 ? "R2" : "R3", "done"]);
   });
 
-  it("live: patroni / rolling-restart-patroni: each member is upgraded while its server is down, the leader last and after a switchover", async () => {
+  it("live: patroni / rolling-restart-patroni: restarts each member, the leader last and after a switchover", async () => {
     const { lab, console, untilOffered } = await startDedicatedCluster("patroni");
     const [old] = inRole(await untilOffered("rolling-restart-patroni"), "leader");
-    const run = await expectRollingRestart(
-      lab,
-      console,
-      "patroni",
-      "patroni/rolling-restart-patroni",
-      "! pgrep -x postgres",
-    );
+    const run = await expectRollingRestart(lab, console, "patroni", "patroni/rolling-restart-patroni");
     expect(turnsOf(run).at(-1)).toBe(old);
     expect(inRole(await console.read(), "replica")).toContain(old);
   });
@@ -162,13 +149,10 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(await lab.run("r1", "redis-cli keys '*many*' | wc -l")).toBe("500\n");
   });
 
-  it("live: redis-sentinel / rolling-restart: restarts all members, the master last and as a replica; a host with two members is not rebooted", async () => {
+  it("live: redis-sentinel / rolling-restart: restarts all members, the master last and as a replica", async () => {
     const { lab, console, untilOffered } = await startDedicatedCluster("redis-sentinel");
     const keptOn = await writeMany(lab, "s1");
     const [old] = inRole(await untilOffered("rolling-restart"), "master");
-    expect(JSON.stringify(await console.plan("redis-sentinel/rolling-restart", "all", "reboot"))).toContain(
-      "recovery/reboot-takes-others",
-    );
     const run = await expectRollingRestart(
       lab,
       console,
@@ -176,28 +160,6 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
       "redis-sentinel/rolling-restart",
     );
     expect([turnsOf(run).at(-1), await keptOn("s1")]).toEqual([old, 500]);
-  });
-
-  it("live: etcd / rolling-reboot: reboots the hosts one at a time, and two are never down together", async () => {
-    const { lab, console, untilOffered } = await startDedicatedCluster("etcd");
-    await untilOffered("rolling-restart");
-    const runId = await console.begin("etcd/rolling-restart", "all", "touch /root/upgraded\nreboot");
-    const away: string[][] = [];
-    // A lab host does not power on again after a reboot, so the test starts it.
-    await expect
-      .poll(
-        async () => {
-          const off = lab.hosts.filter((one) => findInitProcess(lab.record, one) === null).map(({ name }) => name);
-          if (off.length > 0) away.push(off);
-          for (const name of off) await lab.faults.switchOn(name);
-          return (await console.run(runId)).endedAt;
-        },
-        { timeout: 300_000, interval: 3_000 },
-      )
-      .not.toBeNull();
-    const run = await console.ended(runId);
-    expect([summarizeRun(run), away]).toEqual(["done", turnsOf(run).map((one) => [one])]);
-    for (const { name } of lab.hosts) await lab.run(name, "test -e /root/upgraded");
   });
 
   it("live: patroni / take-out: one plan moves the Patroni and etcd leaders off a host, and the original state is restored afterwards", async () => {

@@ -32,7 +32,7 @@ describe.skipIf(why !== null)(`Platforms ${why ?? ""}`, { timeout: 400_000 }, ()
     await expect
       .poll(async () => (await listRuns())[0]?.steps[0]?.state, { timeout: 60_000, interval: 10 })
       .toBe("sent");
-    await console.ask("platform:halt", { platformRunId });
+    await console.ask("operation:pause", { operationId: platformRunId });
     await expect
       .poll(() => console.ask("platform:read", { clusterId }), { timeout: 60_000 })
       .toMatchObject({ state: "incomplete", stages: [{ state: "failed" }, { state: "skipped" }] });

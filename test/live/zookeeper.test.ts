@@ -211,24 +211,11 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(leader(await console.read())).not.toBe(old);
   });
 
-  it("live: zookeeper / rolling-restart: upgrades and restarts each server, the leader last, and waits for sync between servers", async () => {
+  it("live: zookeeper / rolling-restart: restarts each server, the leader last, and waits for sync between servers", async () => {
     const old = await waitForHealthyLeader();
-    const upgrade = "pgrep -u zookeeper java && exit 9; echo new >>/root/upgraded";
-    const run = await console.recover("zookeeper/rolling-restart", "all", upgrade);
+    const run = await console.recover("zookeeper/rolling-restart", "all");
     expect(summarizeRun(run)).toBe("done");
-    expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
-    for (const host of all) expect(await lab.run(host, "cat /root/upgraded")).toBe("new\n");
-  });
-
-  it("live: zookeeper / upgrade-fails: if the operator's custom command fails, that server is started again and the others are not touched", async () => {
-    await waitForHealthyLeader();
-    const run = await console.recover("zookeeper/rolling-restart", "all", "echo no such package; exit 3");
-    expect(run.state).toBe("failed");
-    expect(run.steps.filter(({ state }) => state === "broken").map(({ output }) => output)).toEqual([
-      "no such package\n",
-    ]);
-    expect(new Set(run.steps.filter(({ state }) => state !== "skipped").map(({ step }) => step.node)).size).toBe(1);
-    await console.until(isHealthy, 60_000);
+    expect(run.steps.map(({ step }) => step.node).slice(-2)).toEqual([old, old]);
   });
 
   it("live: zookeeper / resync-server: moves a follower's data aside and resyncs the follower from the leader", async () => {

@@ -1,10 +1,6 @@
 import { join } from "node:path";
 import { z } from "zod";
-import {
-  certificateAuditEntrySchema,
-  pinnedTlsCertificateSchema,
-  type PinnedTlsCertificate,
-} from "../../contract/model/certificates";
+import { certificateAuditEntrySchema, pinnedTlsCertificateSchema } from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import { createCertificateStore, type CertificateStore } from "../../main/credentials/certificates";
@@ -14,7 +10,7 @@ import type { PinnedCertificateStore } from "../../main/probe/wire/tls";
 import { createServiceClient, type ServiceClient } from "../../main/probe/wire/wire";
 import type { Prompter } from "../../main/ssh/prompter";
 import { openAuditLog } from "../../main/store/audit-log";
-import { openJsonDocument } from "../../main/store/durable-file";
+import { openStateIn } from "./stores";
 
 /** Supplies passwords by user from a list. `onResult` receives whether each password was accepted. */
 export function createFakePasswords(
@@ -39,11 +35,9 @@ export function openWire(
   const desk = createCertificateStore({
     clock: systemClock,
     operator: "me",
-    document: openJsonDocument<PinnedTlsCertificate[]>(
-      join(directory, "certificates.json"),
-      z.array(pinnedTlsCertificateSchema),
+    document: openStateIn(directory).openDocument(
+      { kind: "certificates", schema: z.array(pinnedTlsCertificateSchema) },
       [],
-      { nowMs: Date.now, noted: () => undefined },
     ),
     log: openAuditLog(join(directory, "certificates.log"), certificateAuditEntrySchema),
     clusterAt: () => cluster,

@@ -70,7 +70,7 @@ describe("the main job", () => {
     const listing = execFileSync("ssh-keygen", ["-lf", cluster.knownHostsPath], { encoding: "utf8" });
     const keys = listing.match(/SHA256:\S+/g)!.map((key) => `--accept-host-key=${key}`);
     expect(await evenkeel(`add keel-1 --name db ${keys.join(" ")}`)).toMatch(/^Added db/m);
-    expect(existsSync(at(`${data}/inventory.json`))).toBe(true);
+    expect(existsSync(at(`${data}/state.sqlite`))).toBe(true);
   });
 
   it("check reads the cluster", () => expectReadable());
@@ -131,7 +131,7 @@ describe("the data directory", () => {
     // The change is logged just before the file is replaced. The reader lets go a moment after that.
     const script = `
       const size = () => fs.statSync("${data}/changes.log").size, before = size();
-      fs.openSync("${data}/inventory.json");
+      fs.openSync("${data}/state.sqlite");
       console.log("open");
       setInterval(() => size() > before && setTimeout(process.exit, 200), 20);`;
     const reader = account.startNode(["-e", script]);

@@ -1,7 +1,7 @@
 // Runs the built `evenkeel watch`. Measuring the sources would include tsx, which slows every closure that is created.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -11,6 +11,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import { connectToJournalHolder } from "../../main/cli/remote-core";
 import { readProcessUsage } from "./real-app";
 import { builtCli, plainEnvironment, runBuiltCli } from "./built-cli";
+import { readRecord, writeRecord } from "../lab/saved-state";
 
 export interface BuiltWatch {
   readonly directory: string;
@@ -33,7 +34,7 @@ export async function discoverCluster(sshConfigPath: string, seedHost: string, e
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-bench-"));
   try {
     await runBuiltCli(["add", seedHost, "--data", directory, "--ssh-config", sshConfigPath]);
-    const stored = JSON.parse(readFileSync(join(directory, "inventory.json"), "utf8")) as Cluster[];
+    const stored = readRecord(directory, "inventory") as Cluster[];
     const cluster = stored.find((one) => one.engine === engine);
     if (cluster === undefined) throw new Error(`no ${engine} was found on ${seedHost}`);
     return cluster;
@@ -52,7 +53,7 @@ export async function requireActivity(watch: BuiltWatch, { clusterId, name }: Cl
 
 export function createDataDirectory(clusters: readonly Cluster[]): string {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-bench-"));
-  writeFileSync(join(directory, "inventory.json"), JSON.stringify(clusters));
+  writeRecord(directory, "inventory", clusters);
   return directory;
 }
 

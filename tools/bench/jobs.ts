@@ -14,6 +14,7 @@ import { createJobRunStore } from "../../main/store/job-runs";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
 import { measureCpuMs, openTab } from "./cluster-tabs";
 import { computeMedian, measure } from "./measure";
+import { openHistory } from "../../main/store/history";
 
 const gapMs = 8_640;
 /** Enough to reach the limit of stored runs. */
@@ -55,7 +56,8 @@ export async function benchJobs(times: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-jobs-"));
   const server = createResourceManager();
   const nowMs = (): number => server.nowMs;
-  const store = createJobRunStore({ path: join(directory, "jobs.sqlite"), nowMs, maxBytes: 1 << 30 });
+  const database = openHistory({ directory, nowMs });
+  const store = createJobRunStore({ database, nowMs });
   const tracker = createJobTracker({
     ...{ clock: { nowMs, monotonicMs: nowMs }, isWatching: true, ask: server.ask },
     ...{ listArchives: () => [], listProblemsAt: () => Promise.resolve([]) },
@@ -83,7 +85,7 @@ export async function benchJobs(times: number): Promise<void> {
       (await measure("", times, async () => JSON.stringify(await readOverview()))).cpuMs,
     );
     print("in the window for the tab", await measureTab(await readOverview(), times));
-    await store.close();
+    await database.close();
     const bytes = readdirSync(directory).reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
     console.log(`  ${(bytes / 2 ** 20).toFixed(1)} MiB on disk`);
   } finally {

@@ -12,6 +12,7 @@ import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { computeMedian } from "./measure";
 import { measureScrolling } from "./scrolled";
+import { writeRecord } from "../lab/saved-state";
 
 const clusterCount = 50;
 const hostsPerCluster = 20;
@@ -29,9 +30,10 @@ export async function benchStart(times: number): Promise<void> {
     config,
     `Host *\n  HostName 127.0.0.1\n  Port ${port}\n  UserKnownHostsFile ${join(directory, "known_hosts")}\n`,
   );
-  writeFileSync(
-    join(directory, "inventory.json"),
-    JSON.stringify(Array.from({ length: clusterCount }, (_, at) => buildCluster(at))),
+  writeRecord(
+    directory,
+    "inventory",
+    Array.from({ length: clusterCount }, (_, at) => buildCluster(at)),
   );
   const unresponsiveServer = createServer({ pauseOnConnect: true }, (socket) => socket.unref());
   const endDisplay = await ensureDisplay();

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { loadavg, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -20,6 +20,7 @@ import {
   startFleetSshd,
   writeFleetSshConfig,
 } from "./watched-fleet";
+import { writeRecord } from "../lab/saved-state";
 
 /** How often a host is taken off the network, and how long it stays offline. */
 const outageIntervalMs = 30_000;
@@ -51,7 +52,7 @@ export async function benchWatch(hosts: number, minutes: number): Promise<void> 
     );
     const userData = join(directory, "app");
     mkdirSync(userData);
-    writeFileSync(join(userData, "inventory.json"), JSON.stringify(clusters));
+    writeRecord(userData, "inventory", clusters);
     changeUnreachableRoutes(
       "add",
       clusters.flatMap((_, at) => listClusterAddresses(at)),

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
@@ -8,6 +8,7 @@ import { startLab, type Lab } from "../lab/start-lab";
 import { openLabConsole } from "../lab/console";
 import { openPage } from "./navigation";
 import { prepareFaultForRecovery } from "./prepare-fault";
+import { readRecord, writeRecord } from "../lab/saved-state";
 
 const name = "practice";
 /** The engines whose recoveries are practised with the password and the settings that a drill gives them. */
@@ -46,7 +47,7 @@ async function preparePractice(lab: Lab, engine: string, action: string, directo
   const client = openLabConsole(lab.sshConfigPath, getLabPassword(engine));
   try {
     await client.findAndKeep(lab.hosts[0]?.name ?? "", engine, name);
-    copyFileSync(join(client.directory, "inventory.json"), join(directory, "inventory.json"));
+    writeRecord(directory, "inventory", readRecord(client.directory, "inventory"));
     return await prepareFaultForRecovery(lab, client, action);
   } finally {
     await client.close();

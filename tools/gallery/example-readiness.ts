@@ -68,7 +68,7 @@ export function buildCaseFacts(clusterId: string, nowMs: number): ReadinessFacts
 
 export async function buildExampleReadiness(clusterIds: readonly string[], nowMs: number): Promise<Readiness> {
   const clusters = await Promise.all(
-    clusterIds.map(async (clusterId) => assessReadiness(await buildExampleFacts(clusterId, nowMs - 240_000)).result),
+    clusterIds.map(async (clusterId) => assessReadiness(await buildExampleFacts(clusterId, nowMs - 240_000))),
   );
   return { clusters, unchecked: [], labels: [] };
 }

@@ -38,7 +38,6 @@ export async function buildRecordedPlan(
       // A recording has no hosts on which to check a stop or a start.
       verify: () => Promise.resolve([]),
     },
-    serversOn: () => [],
     newId: () => "gallery",
     reachedAs: (_cluster, node) => Promise.resolve({ way: `ops@${node}:22`, isOpen: true }),
     observer: {

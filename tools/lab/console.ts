@@ -1,5 +1,5 @@
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -18,6 +18,7 @@ import { unavailableKeyStorage } from "../../main/store/secrets";
 import { findRehearsal } from "../../contract/logic/leader-changes";
 import type { LeaderChange } from "../../contract/model/leader-change";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";
+import { readRecord } from "./saved-state";
 import "../setup/all-engines";
 
 export type LabAlarm = EventPayload<"alarm:raised"> & { readonly atMs: number };
@@ -52,9 +53,9 @@ export interface LabConsole {
   /** Returns the distinct codes of the recognized log lines of all members. */
   explained(): Promise<readonly string[]>;
   /** Plans a recovery. `command` is a custom command that runs while each server is stopped. */
-  plan(action: string, target: string, command?: string): Promise<PlanResponse>;
+  plan(action: string, target: string): Promise<PlanResponse>;
   /** Plans and approves a recovery, and returns the run ID. */
-  begin(action: string, target: string, command?: string): Promise<string>;
+  begin(action: string, target: string): Promise<string>;
   /** Approves a plan and returns the run ID. */
   approve(answer: PlanResponse): Promise<string>;
   /** Returns the current record of a run. */
@@ -62,7 +63,7 @@ export interface LabConsole {
   /** Waits for a run to finish and acknowledges it. On timeout, throws an error that shows what the run waits for. */
   ended(runId: string, withinMs?: number): Promise<RunRecord>;
   /** Plans and approves a recovery, waits for it to finish and acknowledges it. */
-  recover(action: string, target: string, command?: string): Promise<RunRecord>;
+  recover(action: string, target: string): Promise<RunRecord>;
   /** Approves a rehearsal and waits for its result. */
   rehearse(plan: RehearsalPlan): Promise<{ readonly change: LeaderChange; readonly runs: readonly RunRecord[] }>;
   close(): Promise<void>;
@@ -140,8 +141,8 @@ export function openLabConsole(
     return kept.cluster;
   }
 
-  async function plan(action: string, target: string, command?: string): Promise<PlanResponse> {
-    const planRequest = { clusterId, action, target, ...(command !== undefined && { command }) };
+  async function plan(action: string, target: string): Promise<PlanResponse> {
+    const planRequest = { clusterId, action, target };
     return retryAfterProcessStall(() => ask("recovery:plan", planRequest));
   }
 
@@ -157,8 +158,8 @@ export function openLabConsole(
     });
   }
 
-  async function begin(action: string, target: string, command?: string): Promise<string> {
-    return retryAfterProcessStall(async () => approve(await plan(action, target, command)));
+  async function begin(action: string, target: string): Promise<string> {
+    return retryAfterProcessStall(async () => approve(await plan(action, target)));
   }
 
   async function approve(answer: PlanResponse): Promise<string> {
@@ -236,7 +237,7 @@ export function openLabConsole(
     approve,
     run: runNow,
     ended,
-    recover: async (action, target, command) => ended(await begin(action, target, command)),
+    recover: async (action, target) => ended(await begin(action, target)),
     rehearse: async ({ out: { planId, confirmation }, fingerprint }) => {
       const typed = confirmation.kind === "type" ? confirmation.text : "";
       const { rehearsal } = await ask("rehearsal:approve", { planId, fingerprint, typed, reason: "a test" });
@@ -259,7 +260,7 @@ function backOff(pollCount: number): Promise<void> {
 }
 
 function readFirstClusterId(directory: string): string {
-  const [first] = JSON.parse(readFileSync(join(directory, "inventory.json"), "utf8")) as readonly Cluster[];
+  const [first] = readRecord(directory, "inventory") as readonly Cluster[];
   if (first === undefined) throw new Error(`${directory} has no cluster`);
   return first.clusterId;
 }

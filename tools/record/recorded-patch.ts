@@ -71,7 +71,6 @@ const planning: Parameters<typeof rehearse>[0] = {
   clock,
   performer,
   newId: () => "",
-  serversOn: () => [],
   reachedAs: (_cluster, node) => Promise.resolve({ way: node, isOpen: true }),
   getEngineForCluster: (cluster) => (isHostScope(cluster.clusterId) ? hostMonitoringEngine : findEngine(cluster)),
   trust: { count: () => 0, explainStaleness: () => null, wasSuspendedSince: () => false },

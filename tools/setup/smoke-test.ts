@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { version } from "../../package.json";
 import { attachToApp } from "../../test/app/launch";
+import { writeRecord } from "../lab/saved-state";
 
 const [command = "", app = "", ...switches] = process.argv.slice(2);
 const data = mkdtempSync(join(tmpdir(), "evenkeel-smoke-"));
@@ -26,7 +27,7 @@ function checkCommand(): void {
   const settings = { host: "silent", dataDirectory: "/data", binDirectory: "/bin" };
   const members = [{ member: "silent", node: "silent", settings }];
   const cluster = { clusterId: "one", name: "silent", engine: "postgresql", nodes: [node], members, addedAt: 0 };
-  writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster]));
+  writeRecord(data, "inventory", [cluster]);
   // On Windows, Electron would reject the arguments that follow a fingerprint.
   const [code, line] = run("check", "--accept-host-key", `SHA256:${"A".repeat(43)}`, "silent", "--data", data);
   assert.match(`${code} ${line}`, /^3 EVENKEEL UNKNOWN - silent: /);

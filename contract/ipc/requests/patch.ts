@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { patchPlanSchema, patchRunSchema, patchWorkSchema } from "../../model/patch";
-import { defineRequest, voidSchema } from "./define";
+import { defineRequest } from "./define";
 import { createApprovalSchema, maintenanceRequestSchema } from "./recovery";
 
 const node = z.string().min(1).max(255);
@@ -24,8 +24,6 @@ export const patchRequests = {
   "patch:approve": defineRequest(() => [createApprovalSchema(), patchRunSchema]),
   /** Oldest first. */
   "patch:list": defineRequest(() => [z.object({ patchId: patchId.optional() }).strict(), z.array(patchRunSchema)]),
-  /** Finishes the hosts whose servers are stopped, and begins no other. */
-  "patch:pause": defineRequest(() => [z.object({ patchId }).strict(), voidSchema]),
   /** Without `lastStartAt`, the approved time holds unless it has passed. `forMs` renews a take-out's window. */
   "patch:continue": defineRequest(() => [
     z

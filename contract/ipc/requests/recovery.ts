@@ -69,11 +69,6 @@ export const recoveryRequests = {
         clusterId: z.string().max(64),
         action: z.string().max(120),
         target: z.string().max(255),
-        /**
-         * An optional shell command from the operator. A rolling restart runs the command as root on each host, while
-         * the server on that host is stopped.
-         */
-        command: z.string().max(4_000).optional(),
         options: recoveryOptionValuesSchema.optional(),
       })
       .strict(),
@@ -130,8 +125,6 @@ export const recoveryRequests = {
   ]),
   /** Returns the first half's run once it has started. The result is added to the last run, as `rehearsal.result`. */
   "rehearsal:approve": defineRequest(() => [createApprovalSchema(), runRecordSchema]),
-  /** Lets the present half finish, and starts no other. */
-  "rehearsal:stop": defineRequest(() => [z.object({ rehearsalId: z.string().max(64) }).strict(), voidSchema]),
   /** Plans the start or stop of a cluster and all related clusters. */
   "platform:plan": defineRequest(() => [clusterId.extend({ direction: platformDirectionSchema }), platformPlanSchema]),
   /** Returns once the plan has begun. `platform:read` gives its progress. */
@@ -147,7 +140,6 @@ export const recoveryRequests = {
     platformRunSchema,
   ]),
   "platform:read": defineRequest(() => [clusterId, platformRunSchema.nullable()]),
-  "platform:halt": defineRequest(() => [z.object({ platformRunId: z.string().max(64) }).strict(), voidSchema]),
   "maintenance:list": defineRequest(() => [voidSchema, z.array(maintenanceSchema)]),
   /** Puts a host into maintenance. If it is already in maintenance, updates the end time and the reason. */
   "maintenance:begin": defineRequest(() => [maintenanceRequestSchema, z.array(maintenanceSchema)]),

@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { messageSchema, type Message } from "../../i18n/message";
 import { type EndedInterval, reviewDowntime, uniteIntervals } from "../../logic/downtime";
-import { maxRunMs, wasOutageOfRun } from "../../logic/earlier-history";
 import {
   dataLostCode,
   crashedCode,
@@ -32,7 +31,6 @@ import { runRecordSchema, type RunRecord } from "../recovery";
 import {
   type FindingTimeSpan,
   type LeaderChangeEvent,
-  isRunSideEffect,
   listFindingSpans,
   listLeaderChanges,
   omitVerdict,
@@ -145,7 +143,7 @@ export const periodSummarySchema = timeIntervalSchema.extend({
       }),
     )
     .optional(),
-  /** The times that are drawn as an outage. Absent in the reports of earlier versions. */
+  /** The times that are drawn as an outage. */
   outages: z.array(timeIntervalSchema).optional(),
   /** The leader changes and recovery runs that happened outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
@@ -175,6 +173,12 @@ const incidentMergeGapMs = 60_000;
 const shortestGapMs = 5 * 60_000;
 /** A failover detected within this time after an incident ended still counts as part of that incident. */
 const incidentGraceMs = 60_000;
+
+/**
+ * The longest time after its start for which a run can count as the cause of an outage. A run that was abandoned or had
+ * an unknown outcome may be closed days later, and must not be blamed for every outage in between.
+ */
+export const maxRunMs = 6 * 3_600_000;
 
 /** A lost host is noticed up to this long before or after the outage that it causes. */
 const hostDelayMs = 60_000;
@@ -275,7 +279,7 @@ function isMeasuredThroughout(episodes: EventHistory["episodes"], interval: Time
 
 /** Planned work separates two outages that are close in time, and so does a new cause after the cluster was sound again. */
 function isContinuedBy(earlier: Incident, later: Incident, history: Pick<EventHistory, "episodes">): boolean {
-  if (isPlannedOutage(history, earlier) || isPlannedOutage(history, later)) return false;
+  if (isPlannedOutage(earlier) || isPlannedOutage(later)) return false;
   // Takeovers between two polls stay apart. Joined, they would count the time between them as the length of an outage.
   if ([earlier, later].every(({ fromMs, untilMs, end }) => fromMs === untilMs && end === "over")) return false;
   const wasSoundBetween = listServiceIntervals(history).some(
@@ -345,12 +349,9 @@ function findWorkThroughout(history: Pick<EventHistory, "episodes">, outage: Tim
   return troubled.every(({ plannedWork }) => plannedWork !== undefined) ? troubled[0]?.plannedWork : undefined;
 }
 
-/** The polls' own verdict decides. Only an outage that has none is judged by the runs of its time. */
-export function isPlannedOutage(history: Pick<EventHistory, "episodes">, outage: Incident): boolean {
-  if (outage.events !== undefined) return false;
-  if (outage.plannedWork !== undefined) return true;
-  const isJudged = listTroubledStates(history, outage).some((one) => one.plannedWork !== undefined || one.isUnplanned);
-  return !isJudged && wasOutageOfRun(history, outage);
+/** The polls' own verdict decides, unless data was lost or a leader crashed. */
+export function isPlannedOutage({ events, plannedWork }: Incident): boolean {
+  return events === undefined && plannedWork !== undefined;
 }
 
 /** Lists the losses of data, and the crashes of leaders that ended by themselves. */
@@ -407,7 +408,7 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
   const levelMs: Record<HealthLevel, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of episodes) if (one.told.kind === "level") levelMs[one.told.level] += getOverlapMs(one);
   const outages = listIncidents(recorded, runs).map((one) => clipIncident(history, one));
-  const planned = outages.filter((one) => isPlannedOutage(history, one));
+  const planned = outages.filter(isPlannedOutage);
   const incidents = outages.filter((one) => !planned.includes(one));
   const possibleOutages = listPossibleOutages(history);
   const causes = new Set(outages.map(({ cause }) => cause));
@@ -442,7 +443,7 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
       .filter(({ finding, wasSymptom }) => !wasSymptom && !causes.has(finding))
       .map((span) => ({
         ...omitVerdict(span),
-        ...((isRunSideEffect(span, runs) || isPlatformChanging([span.finding])) && { isRunEffect: true }),
+        ...((span.wasExplainedByRun || isPlatformChanging([span.finding])) && { isRunEffect: true }),
       }))
       .filter(
         (one) =>

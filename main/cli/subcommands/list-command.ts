@@ -1,7 +1,6 @@
-import { join } from "node:path";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import { systemClock } from "../../clock";
-import { openDataDirectory, openStores } from "../../core/stores";
+import { openStores } from "../../core/stores";
 import { sendCoreRequest, type CommandOutput } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { formatOwnFault } from "../own-fault-text";
@@ -16,12 +15,13 @@ export const listClustersCommand: CliCommandUsingBackend = {
   access: "read",
   runWithoutCore: (output, directory, _args, options) => {
     if (options["damage-seen"]) return null;
-    const { corruptFiles, corruptionHandling } = openDataDirectory(directory, systemClock, () => undefined);
-    const { inventory } = openStores((file) => join(directory, file), systemClock, corruptionHandling);
+    const { corruptFiles, inventory, state } = openStores(directory, systemClock);
+    const clusters = inventory.read();
+    state.close();
     for (const notice of corruptFiles.listUnacknowledged()) output.deps.err(formatOwnFault(output, notice));
     return printClusters(
       output,
-      inventory.read().map(({ environment = null, members, nodes, ...cluster }) => {
+      clusters.map(({ environment = null, members, nodes, ...cluster }) => {
         return { ...cluster, environment, memberCount: members.length, nodes: nodes.map(({ node }) => node) };
       }),
     );

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { findNextTimeOfDay, findTakeOut, getApprovalEnd } from "../../../contract/logic/patch";
+import { findNextTimeOfDay, findTakeOut } from "../../../contract/logic/patch";
 import { environments } from "../../../contract/model/choices";
 import { defaultMaxParallel, defaultRebootTimeoutMs, type PatchRun } from "../../../contract/model/patch";
 import { approvalOptions, checkApprovalOptions, requireWritableJournal } from "../approve-plan";
@@ -61,7 +61,7 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
     access: "plan",
     run: async (context, [id]) => {
       const { patchId } = await findPatch(context, id, isActive);
-      await sendCoreRequest(context, "patch:pause", { patchId });
+      await sendCoreRequest(context, "operation:pause", { operationId: patchId });
       context.data({ patchId });
       context.deps.out(context.translate(createMessage("patch/pausing")));
       return 0;
@@ -119,7 +119,7 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
   },
 ];
 
-async function planAndPatch(
+export async function planAndPatch(
   context: CommandContext,
   hosts: readonly string[],
   options: ParsedCliOptions,
@@ -174,7 +174,7 @@ async function takeOut(
 
 function isRepetition(earlier: PatchRun): boolean {
   if (isActive(earlier) || earlier.state === "out") return true;
-  return isUnfinished(earlier) && earlier.state !== "stopped" && Date.now() <= getApprovalEnd(earlier);
+  return isUnfinished(earlier) && earlier.state !== "stopped" && Date.now() <= earlier.approvedAt + earlier.approvalMs;
 }
 
 /** Somebody may have started its servers or returned its roles, which only a poll shows. */

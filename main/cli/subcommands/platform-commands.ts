@@ -147,7 +147,7 @@ async function followPlatformRun(
       if (run.state !== "running") return run;
       if (interrupts === 0 || isHalting) continue;
       isHalting = true;
-      await sendCoreRequest(context, "platform:halt", { platformRunId: run.platformRunId });
+      await sendCoreRequest(context, "operation:pause", { operationId: run.platformRunId });
       progress.clear();
       deps.err(translate(createMessage("cli/run.stopping")));
     }

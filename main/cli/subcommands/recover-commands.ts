@@ -1,6 +1,7 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import { listBlockersForChosenOptions, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
-import type { RecoveryActionAvailability, RecoveryOptionValues } from "../../../contract/model/recovery";
+import { listRestartedMembers } from "../../../contract/logic/rolling-progress";
+import type { Plan, RecoveryActionAvailability, RecoveryOptionValues } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { chooseFailover, findOpenTarget, listFailovers } from "../../../contract/logic/failover-choice";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
@@ -92,17 +93,31 @@ async function recover(
   const others = listOtherFailovers(assessment, offer);
   if (typeof chosen !== "string") return printPlanRefusalReasons(context, [...chosen, ...others]);
   const { clusterId, name } = assessment;
-  const { command } = options;
   const planRequest = {
     ...{ clusterId, action: offer.action, target: chosen },
-    ...(command !== undefined && { command }),
     ...(options.option !== undefined && { options: values }),
   };
   const reply = await context.core.handle("recovery:plan", planRequest);
   if (reply.ok && reply.value.state === "refused")
     return printPlanRefusalReasons(context, [...reply.value.objections, ...listValidChoices(offer, chosen), ...others]);
+  if (reply.ok && reply.value.state === "planned" && (options.command ?? "").trim() !== "")
+    return patchRestartedHosts(context, assessment, reply.value.plan, options);
   const review = createMessage("recovery/next.review", { command: formatRecoverCommand(name, planRequest) });
   return approveAndRunPlan(context, name, reply, options, hasRecoveryTrait(offer, "failover") ? [review] : []);
+}
+
+/** A restart with a command is a patch of its servers' hosts, one at a time. */
+async function patchRestartedHosts(
+  context: CommandContext,
+  { members }: Assessment,
+  restart: Plan,
+  options: ParsedCliOptions,
+): Promise<number> {
+  const restarted = listRestartedMembers(restart);
+  const hosts = members.flatMap(({ member, node }) => (restarted.includes(member) ? node : []));
+  if (hosts.length === 0) return printPlanRefusalReasons(context, [createMessage("recovery/no-place-for-command")]);
+  const { planAndPatch } = await import("./patch-commands");
+  return planAndPatch(context, [...new Set(hosts)], { ...options, parallel: "1" });
 }
 
 function listValidChoices(offer: RecoveryActionAvailability, chosen: string): readonly Message[] {

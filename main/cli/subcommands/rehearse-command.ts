@@ -142,7 +142,7 @@ async function approveAndFollow(
       }
       if (interrupts > 0 && !isStopping) {
         isStopping = true;
-        const stopped = await core.handle("rehearsal:stop", { rehearsalId });
+        const stopped = await core.handle("operation:pause", { operationId: rehearsalId });
         printer.clear();
         deps.err(translate(stopped.ok ? createMessage("rehearsal/cli.stopping") : stopped.sentence));
       } else await new Promise<void>((resolve) => (wake = resolve));

@@ -6,7 +6,6 @@ import { getCurrentClusterStatus, getStatusAtLastPoll } from "../../../contract/
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { ClusterStatus } from "../../../contract/model/status";
-import { findNewerFormatFile } from "../../store/newer-data";
 import { failCommand, resolveClusterId, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { addMessages } from "../output";
@@ -51,7 +50,6 @@ export function withClusterStatus(
     },
     runWithoutCore: async (output, directory, [name], options) => {
       if (options.fresh || options["accept-host-key"] !== undefined) return null;
-      if (findNewerFormatFile(directory, { skipDatabases: true }) !== null) return null;
       const core = await connectToRunningCore(directory);
       if (core === null || "code" in core) return null;
       try {

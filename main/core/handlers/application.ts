@@ -2,7 +2,7 @@ import type { EngineDescription } from "../../../contract/model/inventory";
 import { catalogues, loadMessages } from "../../catalogue";
 import type { AnyEngine } from "../../engine/api/engine";
 import { loadEngines } from "../../engine/registry";
-import { writeFileAtomically } from "../../store/durable-file";
+import { writeFileAtomically } from "../../store/write-file";
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
 import { buildDiagnostics } from "./diagnostics";
 import type { HandlerDeps } from "./handler-deps";

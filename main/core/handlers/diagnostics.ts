@@ -8,16 +8,16 @@ import type { Monitor } from "../../monitor/monitor";
 import type { RecoveryRunner } from "../../recovery/runner";
 import type { OwnFaultList } from "../own-faults";
 import type { DebugLog } from "../../store/debug-log";
-import type { JsonDocument } from "../../store/durable-file";
+import type { StoredDocument } from "../../store/state";
 import { currentBuild } from "../../ipc/build";
 import type { CoreDeps } from "../../ipc/port";
 
 interface DiagnosticsDeps {
   readonly core: CoreDeps;
   readonly clock: Clock;
-  readonly preferences: JsonDocument<Preferences>;
+  readonly preferences: StoredDocument<Preferences>;
   readonly ownFaults: OwnFaultList;
-  readonly inventory: JsonDocument<Cluster[]>;
+  readonly inventory: StoredDocument<Cluster[]>;
   readonly monitor: Monitor;
   readonly runner: RecoveryRunner;
   readonly debugLog: DebugLog;

@@ -8,6 +8,8 @@ import type { ConnectionsAndCredentials } from "../../credentials/connections";
 import type { Investigator } from "../../investigate/investigator";
 import type { SettingsFollower } from "../../discover/follow/start";
 import type { OperationController } from "../../operation/controller";
+import type { Ledger } from "../../operation/ledger";
+import type { PlatformRecord } from "../../platform/operation";
 import type { SuggestionChecker } from "../../preflight/suggestion-checker";
 import type { ReadinessChecker } from "../../readiness/checker";
 import type { Services } from "../../services";
@@ -21,6 +23,7 @@ import type { CopyTracker } from "../../restore/tracker";
 /** Everything that the core has started. */
 export interface HandlerDeps extends Services, CoreContext, ConnectionsAndCredentials, HostWork {
   readonly alerting: AlertingSubsystem;
+  readonly platforms: Ledger<PlatformRecord>;
   readonly comparing: Comparisons;
   readonly readiness: ReadinessChecker;
   readonly operations: OperationController;

@@ -33,7 +33,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
   const inventory = createInventoryHandlers(deps, helpers);
   const readings = createClusterDataHandlers(deps, helpers);
   const recoveries = createRecoveryHandlers(deps, helpers);
-  const incidents = createIncidentHandlers(deps, { ...inventory, ...readings, ...recoveries });
+  const incidents = createIncidentHandlers(deps, { ...readings, ...recoveries });
   const handlers: IpcRequestHandlers = {
     ...createApplicationHandlers(deps),
     ...createDesktopHandlers(deps.core.shell.desktop),

@@ -3,15 +3,15 @@ import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import { getClusterStateAtTime } from "../../../contract/logic/historical-state";
 import type { Mute } from "../../../contract/model/mutes";
-import type { JsonDocument } from "../../store/durable-file";
+import type { StoredDocument } from "../../store/state";
 import type { ClusterStatusHistoryStore } from "../../store/assessments";
 import type { EventHistoryStore } from "../../store/events";
 import { findActiveMute } from "../../alerts/mutes";
 import { buildClusterSummary } from "../../inventory/summary";
 
 interface HistoricalStateDeps {
-  readonly inventory: Pick<JsonDocument<Cluster[]>, "read">;
-  readonly mutes: Pick<JsonDocument<Mute[]>, "read">;
+  readonly inventory: Pick<StoredDocument<Cluster[]>, "read">;
+  readonly mutes: Pick<StoredDocument<Mute[]>, "read">;
   readonly past: Pick<EventHistoryStore, "read">;
   readonly statusHistory: Pick<ClusterStatusHistoryStore, "read">;
 }

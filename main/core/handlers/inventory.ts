@@ -32,20 +32,18 @@ export function createInventoryHandlers(
     "cluster:forget": async ({ clusterId }) => {
       const cluster = getCluster(clusterId);
       await deps.inventory.update((now) => {
-        // Check for a running recovery while holding the inventory lock, because one may have started during the wait
-        // for the lock.
         refuseWhileOpen(cluster, "request/run-open");
         note(cluster.name, cluster.name, [{ name: "name", before: cluster.name, after: null }]);
         return now.filter((one) => one.clusterId !== clusterId);
       });
       deps.fleet.stopPolling(clusterId);
       await forgetReadOnlyCluster(deps, clusterId);
+      deps.state.forgetCluster(clusterId);
       await deps.history.forget(clusterId);
       await deps.past.forget(clusterId);
-      await deps.comparisons.forget(clusterId);
-      await deps.readiness.store.forget(clusterId);
       await deps.statusHistory.forget(clusterId);
       await deps.activity.forget(clusterId);
+      await deps.incidentActivity.forget(clusterId);
       await deps.logMemory.forget(clusterId);
       await deps.jobRuns.forget(clusterId);
       await deps.reported.update((saved) => saved.filter((one) => one.clusterId !== clusterId));

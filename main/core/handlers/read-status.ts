@@ -1,12 +1,10 @@
-import { statSync } from "node:fs";
-import { join } from "node:path";
 import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
 import { createConcurrencyLimiter } from "../../limiter";
 import { canReuseAssessment } from "../../monitor/sampling";
 import type { HandlerDeps } from "./handler-deps";
 
-/** A poll from before a change to one of these files would not show a script the effect of its previous command. */
-const settingsFiles = ["inventory.json", "hosts.json", "maintenance.json"];
+/** A poll from before a change to one of these records would not show a script the effect of its previous command. */
+const settingKinds = ["inventory", "hosts", "maintenance"];
 const maxConcurrentSamples = 32;
 const maxSlotHoldMs = 2_000;
 
@@ -53,14 +51,12 @@ export async function readStatus(
       : all.filter(({ name, clusterId }) => cluster === name || cluster === clusterId).slice(0, 1);
   // Polling a whole fleet on request would add to the backlog.
   const isOverloaded = rows.length > 1 && rows.some(({ pollDelayMs }) => pollDelayMs !== undefined);
-  const editTimesMs = settingsFiles.map(
-    (file) => statSync(join(core.userDataDirectory, file), { throwIfNoEntry: false })?.mtimeMs ?? 0,
-  );
+  const editedAtMs = deps.state.findLastChangeMs(settingKinds);
   const due = rows.filter(({ clusterId }) => {
     if (polls !== "if-outdated") return polls === "always";
     const assessment = monitor.latest(clusterId);
     if (!core.watch || assessment === null) return true;
-    const changedAtMs = Math.max(...editTimesMs, ...runner.runs(clusterId).map(({ endedAt }) => endedAt ?? 0));
+    const changedAtMs = Math.max(editedAtMs, ...runner.runs(clusterId).map(({ endedAt }) => endedAt ?? 0));
     return !isOverloaded && !canReuseAssessment(assessment, changedAtMs, clock.nowMs());
   });
   access.retryNow(due.flatMap(({ nodes }) => nodes));

@@ -41,14 +41,14 @@ export function createRecoveryHandlers(
       const response = await planOnTrial(deps, getCluster(clusterId), choice);
       return summarizePlan(await addBackupsToPlan(deps, addJobWarnings(deps, addDependencyWarning(deps, response))));
     },
-    "recovery:plan": async ({ clusterId, action, target, command, options }) => {
-      const [password] = listRequestedCommands({ command, options }).flatMap((one) => findCommandPassword(one) ?? []);
+    "recovery:plan": async ({ clusterId, action, target, options }) => {
+      const [password] = listRequestedCommands({ options }).flatMap((one) => findCommandPassword(one) ?? []);
       if (password !== undefined) return { state: "refused", objections: [password] };
       deps.fleet.syncLogins();
       const traits = deps.getEngineForCluster(getCluster(clusterId)).listRecoveryTraits(action);
       const usesPlannedStop = traits.includes("resumes-jobs") && !options?.["savepoints"];
-      const chosen = usesPlannedStop ? buildResumeOptions(deps.platforms.findStop(clusterId)) : options;
-      const response = await deps.runner.plan(getCluster(clusterId), action, target, command?.trim(), chosen);
+      const chosen = usesPlannedStop ? buildResumeOptions(deps.plannedStops.find(clusterId)) : options;
+      const response = await deps.runner.plan(getCluster(clusterId), action, target, chosen);
       refuseBesideOperation(response);
       return addBackupsToPlan(deps, addJobWarnings(deps, addDependencyWarning(deps, response)));
     },

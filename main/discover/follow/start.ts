@@ -102,7 +102,7 @@ export function createSettingsFollower(deps: DiscoveryServices): SettingsFollowe
     const isRead = !listUnreadHosts(deps.monitor.latest(clusterId)?.members ?? []).has(node.node);
     try {
       await save(clusterId, node.node, await discoverHost(cluster, node));
-      if (isRead && !deps.runner.isRecoveryActive(clusterId)) await compared.note({ clusterId, node: node.node, atMs });
+      if (isRead && !deps.runner.isRecoveryActive(clusterId)) compared.note({ clusterId, node: node.node, atMs });
     } finally {
       if (!deps.runner.isRecoveryActive(clusterId)) markDone();
     }

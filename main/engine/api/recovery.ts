@@ -1,7 +1,12 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
 import type { LossComparison, PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
-import type { ServerAwaitingFencing, RecoveryOptionValues, RecoveryOption } from "../../../contract/model/recovery";
+import type {
+  ServerAwaitingFencing,
+  RecoveryOptionValues,
+  RecoveryOption,
+  StepTask,
+} from "../../../contract/model/recovery";
 import type { RecoveryTrait } from "../../../contract/model/traits";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { Warning } from "../../../contract/model/warning";
@@ -281,6 +286,7 @@ export interface Step extends CommandWithConditions, RoleChange {
   readonly rollingMember?: string;
   /** Set if the step reboots its host. The step finishes when the host is back. */
   readonly reboots?: true;
+  readonly task?: StepTask;
 }
 
 /** The conditions that govern the immediate rollback of a step. */

@@ -5,14 +5,13 @@ import { describeCollectedLog, isRedirected } from "../shared/postgresql-server/
 import { parseServerLogTime } from "../shared/postgresql-server/log-time";
 import { postgresqlStartFailures } from "../shared/postgresql-server/start-failures";
 import { listServiceLogSources } from "../shared/control/logs";
-import { normalizeMemberConfig, type postgresqlSettings } from "./settings";
+import { type postgresqlSettings } from "./settings";
 import { findHostDataDirectory, translateContainerPathToHost } from "./tools";
 import { postgresqlLogMarks } from "../shared/postgresql-server/log-marks";
 
 /** Log sources and patterns for PostgreSQL 15 to 18. In a language other than English, only the labels are recognized. */
 export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
-  sources: (stored) => {
-    const memberConfig = normalizeMemberConfig(stored);
+  sources: (memberConfig) => {
     const { logFile, control } = memberConfig.settings;
     const file = logFile === "" ? null : translateContainerPathToHost(memberConfig, logFile);
     return [

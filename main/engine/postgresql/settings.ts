@@ -76,13 +76,3 @@ export function buildPostgresLogin({ settings }: PostgresqlMemberConfig): Postgr
   const tls = getTlsOptions(settings);
   return { target, user, database, ...(tls !== null && { tls }) };
 }
-
-/**
- * Upgrades settings saved by earlier Evenkeel versions. Their `control` setting held only a systemd unit name, so the
- * `systemd:` prefix is added.
- */
-export function normalizeMemberConfig(memberConfig: PostgresqlMemberConfig): PostgresqlMemberConfig {
-  const { control } = memberConfig.settings;
-  if (control === pgCtlControlMethodName || parseServiceControl(control) !== null) return memberConfig;
-  return { ...memberConfig, settings: { ...memberConfig.settings, control: `systemd:${control}` } };
-}

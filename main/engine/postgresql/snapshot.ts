@@ -16,7 +16,7 @@ import type { ConfigFileReplicationSettings } from "./readings/stored-settings";
 import type { TimelineSwitch } from "./history/timeline-switches";
 import type { PgControlData, PostmasterLiveness } from "./readings/on-disk";
 import type { PostgresqlProbes, WalReplayState, ConnectedReplica, ServerState } from "./readings/probes";
-import { normalizeMemberConfig, type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
+import { type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
 import type { DataFiles } from "../shared/postgresql-server/data-files";
 import type { RepmgrState } from "./repmgr/probes";
 import type { HbaRule } from "../shared/postgresql-server/hba-rules";
@@ -117,8 +117,7 @@ export interface PostgresClusterSnapshot {
 
 type Readings = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 
-export function buildPostgresClusterSnapshot(members: readonly Readings[]): PostgresClusterSnapshot {
-  const all = members.map((one) => ({ ...one, memberConfig: normalizeMemberConfig(one.memberConfig) }));
+export function buildPostgresClusterSnapshot(all: readonly Readings[]): PostgresClusterSnapshot {
   const findFirstEntry = (one: Readings): Readings => all.find((other) => isSameServer(other, one)) ?? one;
   const distinct = all.filter((one) => findFirstEntry(one) === one);
   const serverAddresses = distinct.map((one) => ({

@@ -9,7 +9,6 @@ import {
   buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
-import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 import {
   defaultReplicaValidityFactor,
   type ClusterSettings,
@@ -78,7 +77,7 @@ function buildClusterNode(reported: Readings, all: readonly Readings[]): Cluster
   return {
     ...readings,
     ...buildRedisServerSnapshot("redis-cluster", reported, listPeersInContact(id, getPreviousPollTime(reported), all)),
-    memberConfig: migrateLegacyStartCommand(memberConfig),
+    memberConfig,
     id,
     own,
   };

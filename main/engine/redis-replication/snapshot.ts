@@ -17,7 +17,7 @@ import {
   getReplicaState,
 } from "../shared/redis-server/server";
 import { findContainer } from "../shared/control/container";
-import { getRedisServiceControl, getRedisListenPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
+import { getRedisServiceControl, getRedisListenPort } from "../shared/redis-server/settings";
 import type { ReplicationProbes } from "./probes";
 import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 import { type LastLeader, recallIfLedLast } from "../shared/safety/last-leader";
@@ -55,7 +55,7 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
       const { slowCalls, replicasNeeded, saving, sentinelCount, announcedPing, config, rootConfig } = member.readings;
       return {
         ...buildRedisServerSnapshot("redis-replication", member, listReceivers(member, members)),
-        memberConfig: migrateLegacyStartCommand(member.memberConfig),
+        memberConfig: member.memberConfig,
         slowCalls,
         replicasNeeded,
         saving,

@@ -10,7 +10,6 @@ import {
   buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
-import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 import type { RedisSentinelProbes } from "./probes";
 import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
 import type { CkquorumResult, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
@@ -65,7 +64,7 @@ export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSn
 function buildMember(read: Readings, all: readonly Readings[]): RedisDataServer | Sentinel {
   const shared = {
     ...buildRedisServerSnapshot("redis-sentinel", read, listPeersInContact(read, all)),
-    memberConfig: migrateLegacyStartCommand(read.memberConfig),
+    memberConfig: read.memberConfig,
   };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)

@@ -1,12 +1,10 @@
 // Keeps the fingerprints of each cluster's servers from when it was well.
-import { existsSync, readdirSync, rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { hasRoleTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import { createConcurrencyLimiter } from "../../limiter";
 import type { LocalServices } from "../../services";
-import { openJsonDocument, type JsonDocument } from "../../store/durable-file";
 import { fingerprintSchema, type Fingerprint } from "./fingerprint";
 
 const baselineSchema = z.object({
@@ -23,7 +21,6 @@ const recordSchema = z.object({
   leaders: z.string().optional(),
   servers: z.array(baselineSchema),
 });
-type BaselineRecord = z.infer<typeof recordSchema>;
 
 export interface BaselineKeeper {
   read(clusterId: string): readonly Baseline[];
@@ -31,16 +28,12 @@ export interface BaselineKeeper {
   note(assessment: Assessment): void;
 }
 
-export interface BaselineDeps extends Pick<
-  LocalServices,
-  "clock" | "getDataPath" | "corruptionHandling" | "findCluster"
-> {
+export interface BaselineDeps extends Pick<LocalServices, "clock" | "state" | "findCluster"> {
   /** Returns null if the cluster is no longer well. */
   readonly take: (clusterId: string) => Promise<ReadonlyMap<string, Fingerprint> | null>;
   readonly failed: (error: unknown) => void;
 }
 
-const folder = "fingerprints";
 const intervalMs = 3_600_000;
 const retryMs = 60_000;
 const unreadRetryMs = 600_000;
@@ -87,15 +80,15 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
   const lastLeaders = new Map<string, string>();
   /** The clusters in which a server has stopped since the last fingerprints. A rejoin or a rebuild rewrites its files. */
   const withStop = new Set<string>();
-  const locate = (clusterId: string): string => deps.getDataPath(`${folder}/${encodeURIComponent(clusterId)}.json`);
-  // The documents are opened for each use, so that a large fleet's fingerprints stay out of memory.
-  const open = (clusterId: string): JsonDocument<BaselineRecord> =>
-    openJsonDocument(locate(clusterId), recordSchema, { takenAt: 0, servers: [] }, deps.corruptionHandling);
-  const readRecord = (clusterId: string): BaselineRecord | null =>
-    existsSync(locate(clusterId)) ? open(clusterId).read() : null;
+  const records = deps.state.openRecords({
+    kind: "fingerprints",
+    schema: recordSchema,
+    isDerived: true,
+    isLarge: true,
+  });
 
   async function renew(clusterId: string, leaders: string): Promise<void> {
-    const record = readRecord(clusterId);
+    const record = records.find(clusterId);
     const hasNewLeader = (record?.leaders ?? leaders) !== leaders;
     const ageMs = Math.abs(deps.clock.nowMs() - (record?.takenAt ?? -Infinity));
     const waitMs = (hasNewLeader || withStop.has(clusterId) ? retryMs : intervalMs) - ageMs;
@@ -104,24 +97,16 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
     if (taken === null) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + retryMs);
     if (taken.size === 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + unreadRetryMs);
     withStop.delete(clusterId);
-    await open(clusterId).update(({ servers }) => ({
+    if (deps.findCluster(clusterId) === null) return;
+    await records.update(clusterId, (stored) => ({
       takenAt: deps.clock.nowMs(),
       leaders,
-      servers: renewBaselines(servers, taken, hasNewLeader),
+      servers: renewBaselines(stored?.servers ?? [], taken, hasNewLeader),
     }));
-    removeOrphans();
-  }
-
-  function removeOrphans(): void {
-    for (const file of readdirSync(deps.getDataPath(folder))) {
-      const clusterId = decodeURIComponent(file.replace(/\.json.*/, ""));
-      if (!dueAtMs.has(clusterId) && deps.findCluster(clusterId) === null)
-        rmSync(deps.getDataPath(`${folder}/${file}`), { force: true, recursive: true });
-    }
   }
 
   return {
-    read: (clusterId) => readRecord(clusterId)?.servers ?? [],
+    read: (clusterId) => records.find(clusterId)?.servers ?? [],
     note: (assessment) => {
       const { clusterId, cycle } = assessment;
       const nowMs = deps.clock.monotonicMs();

@@ -9,6 +9,7 @@ import {
   type HashChainPosition,
 } from "../../files/hash-chain";
 import { currentFormatVersion, readFormatVersion } from "../../files/format-version";
+import { upgradeJournalledRun } from "../../migrations/journal-lines";
 
 /**
  * Lists the closed segments of a journal, oldest first. A journal is one hash chain that spans its closed segments and
@@ -43,8 +44,6 @@ export function getNextSegmentPath(path: string): string {
 /** The latest record of each run in one journal file, with the position where the file ends. */
 export interface JournalSegment extends HashChainReadResult {
   readonly runs: ReadonlyMap<string, RunRecord>;
-  /** The raw JSON of each run, keyed by run ID. It includes keys that this version of Evenkeel does not know. */
-  readonly stored: ReadonlyMap<string, unknown>;
   /**
    * True if the line at `corruptLine` is unreadable because a newer version of Evenkeel wrote it, and not because it is
    * damaged.
@@ -53,8 +52,8 @@ export interface JournalSegment extends HashChainReadResult {
 }
 
 /**
- * Runs are parsed only from this many bytes at the end of a journal file, because files from old releases can be very
- * large. The hash chain is still verified for the whole file.
+ * Runs are parsed only from this many bytes at the end of a journal file, because a file that was never rotated can
+ * be very large. The hash chain is still verified for the whole file.
  */
 const maxParsedBytes = 2 ** 25;
 
@@ -65,7 +64,6 @@ const maxParsedBytes = 2 ** 25;
 export function readJournalSegment(path: string, from: HashChainPosition = hashChainStartPosition): JournalSegment {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const runs = new Map<string, RunRecord>();
-  const stored = new Map<string, unknown>();
   if (size === 0)
     return {
       ...hashChainStartPosition,
@@ -74,10 +72,9 @@ export function readJournalSegment(path: string, from: HashChainPosition = hashC
       tornBytes: 0,
       isUnended: false,
       runs,
-      stored,
       isNewer: false,
     };
-  const latest = new Map<string, { readonly run: unknown; readonly line: number }>();
+  const latest = new Map<string, { readonly run: unknown; readonly format: number; readonly line: number }>();
   let line = from.lineCount;
   let read = from.completeBytes;
   let isNewer = false;
@@ -88,30 +85,16 @@ export function readJournalSegment(path: string, from: HashChainPosition = hashC
     const { run, format } = parseLine(body);
     isNewer = format > currentFormatVersion;
     if (run === null || isNewer) return false;
-    latest.set(run.runId, { run, line });
+    latest.set(run.runId, { run, format, line });
     return true;
   });
   let { corruptLine } = chain;
-  for (const [runId, { run, line: at }] of latest) {
-    const parsed = runRecordSchema.safeParse(run);
-    if (parsed.success) {
-      runs.set(runId, parsed.data);
-      stored.set(runId, run);
-    } else if (at < (corruptLine ?? Infinity)) [corruptLine, isNewer] = [at, true];
+  for (const [runId, { run, format, line: at }] of latest) {
+    const parsed = runRecordSchema.safeParse(upgradeJournalledRun(run, format));
+    if (parsed.success) runs.set(runId, parsed.data);
+    else if (at < (corruptLine ?? Infinity)) [corruptLine, isNewer] = [at, true];
   }
-  return { ...chain, corruptLine, runs, stored, isNewer };
-}
-
-/** Maps the keys that earlier versions used for a step's conditions to the current keys. */
-const legacyKeyNames: Readonly<Partial<Record<string, string>>> = {
-  stillSafe: "preconditions",
-  achieved: "postconditions",
-};
-
-/** A JSON reviver that renames the legacy keys of a step. The journal line and its digest are not modified. */
-function renameLegacyKeys(_key: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || !("stillSafe" in value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, own]) => [legacyKeyNames[name] ?? name, own]));
+  return { ...chain, corruptLine, runs, isNewer };
 }
 
 /**
@@ -120,7 +103,7 @@ function renameLegacyKeys(_key: string, value: unknown): unknown {
  */
 function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {
-    const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? renameLegacyKeys : undefined) as {
+    const line = JSON.parse(body.toString("utf8")) as {
       readonly run?: { readonly runId?: unknown };
     };
     const run = typeof line.run?.runId === "string" ? (line.run as { readonly runId: string }) : null;

@@ -24,7 +24,6 @@ import { readFileVersion } from "../../files/file-version";
 import { currentFormatVersion } from "../../files/format-version";
 import { writeWithReserve } from "../../files/reserve";
 import { requireReadable } from "../../files/storable-json";
-import { restoreUnknownKeys } from "../../files/unknown-keys";
 import { syncDirectory, writeAllBytes } from "../../files/durable-write";
 import { listClosedSegments, getNextSegmentPath, readJournalSegment, type JournalSegment } from "./journal-segments";
 import { RecoveryError } from "../recovery-error";
@@ -64,13 +63,7 @@ const defaultSegmentBytes = 2 ** 24;
  */
 export function openJournal(path: string, clock: Clock, segmentBytes = defaultSegmentBytes): Journal {
   const before = readPreviousSegment(path);
-  const { stored, ...first } = openActiveSegment(path, before.head);
-  let { handle, length, head, runs: latest } = first;
-  /**
-   * The runs as they were read from disk, both parsed (`known`) and raw (`stored`). Parsing drops the keys that only a
-   * newer version of Evenkeel knows, so they are copied from the raw run when it is saved again.
-   */
-  const found = { known: new Map([...before.runs, ...latest]), stored: new Map([...before.stored, ...stored]) };
+  let { handle, length, head, runs: latest } = openActiveSegment(path, before.head);
   /** The runs from the most recently closed journal file, keyed by run ID. */
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let hasFailed = false;
@@ -82,10 +75,7 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
       format: currentFormatVersion,
       wallMs: clock.nowMs(),
       monotonicMs: Math.round(clock.monotonicMs()),
-      run: requireReadable(
-        restoreUnknownKeys(found.stored.get(run.runId), found.known.get(run.runId), run),
-        (stored) => runRecordSchema.safeParse(stored).success,
-      ),
+      run: requireReadable(run, (stored) => runRecordSchema.safeParse(stored).success),
     });
 
   /**
@@ -178,7 +168,7 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   };
 }
 
-interface PreviousSegment extends Pick<JournalSegment, "runs" | "stored"> {
+interface PreviousSegment extends Pick<JournalSegment, "runs"> {
   /**
    * The hash of the previous journal file's last line, from which the active file's hash chain must continue. Null if
    * it is unknown.
@@ -189,7 +179,6 @@ interface PreviousSegment extends Pick<JournalSegment, "runs" | "stored"> {
 
 const noPreviousSegment: PreviousSegment = {
   runs: new Map(),
-  stored: new Map(),
   head: initialChainDigest,
   problem: null,
 };
@@ -199,16 +188,16 @@ function readPreviousSegment(path: string): PreviousSegment {
   const last = listClosedSegments(path).at(-1);
   if (last === undefined) return noPreviousSegment;
   try {
-    const { runs, stored, head, corruptLine, isNewer } = readJournalSegment(last);
-    if (corruptLine === null) return { runs, stored, head, problem: null };
+    const { runs, head, corruptLine, isNewer } = readJournalSegment(last);
+    if (corruptLine === null) return { runs, head, problem: null };
     const code = isNewer ? "store/journal-newer" : "recovery/journal-part-damaged";
-    return { runs, stored, head: null, problem: createMessage(code, { path: last, line: corruptLine }) };
+    return { runs, head: null, problem: createMessage(code, { path: last, line: corruptLine }) };
   } catch (error) {
     return { ...noPreviousSegment, head: null, problem: describeReadError(last, error) };
   }
 }
 
-interface ActiveSegment extends Pick<JournalSegment, "stored"> {
+interface ActiveSegment {
   readonly handle: number;
   readonly length: number;
   readonly head: string;
@@ -235,7 +224,6 @@ function openActiveSegment(path: string, follows: string | null): ActiveSegment 
         length: segment.completeBytes,
         head: segment.head ?? follows ?? initialChainDigest,
         runs: new Map(segment.runs),
-        stored: segment.stored,
       };
     } catch (error) {
       closeSync(handle);

@@ -30,7 +30,7 @@ export interface RunStoreDeps {
   readonly plansOnly?: boolean | undefined;
 }
 
-export type RunAmendment = Pick<RunRecord, "comparisons" | "handover" | "rehearsal" | "isAbandoned" | "isRepaid">;
+export type RunAmendment = Pick<RunRecord, "comparisons" | "handover" | "rehearsal">;
 
 /** Provides access to the runs in the journal. */
 export interface RunStore {

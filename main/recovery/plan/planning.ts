@@ -11,7 +11,6 @@ import type {
 } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../contract/model/warning";
-import { isCustomCommand } from "../../../contract/logic/command-runs";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type {
   Condition,
@@ -31,12 +30,6 @@ import {
   takeFreshSnapshot,
   type ObservationDeps,
 } from "../execute/observe";
-import {
-  listCustomCommandWarnings,
-  listRebootBlockers,
-  supportsCustomCommand,
-  insertCustomCommand,
-} from "./custom-command";
 import {
   getRollbackPreconditions,
   findMemberFencingTime,
@@ -97,8 +90,6 @@ export const dailyRunCountWarningThreshold = 2;
 
 export interface PlanningDeps extends ObservationDeps, StepDisplayDeps {
   readonly newId: () => string;
-  /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
-  readonly serversOn: (node: string) => readonly string[];
   /** Names what relies on a cluster, for a plan during which it does not serve. */
   readonly listDependentWarnings?: (cluster: Cluster) => Promise<readonly Warning[]>;
   /** Returns a refusal for each of these hosts that its peers still reach. */
@@ -116,8 +107,6 @@ export interface RecoveryPlanRequest {
   /** Set if the action is not one of the engine's. */
   readonly composed?: ComposedRecovery;
   readonly target: string;
-  /** The user's custom command to run while each server is stopped, or an empty string. */
-  readonly command: string;
   readonly options?: RecoveryOptionValues;
   /** The servers to skip when resuming a rolling operation, because the earlier run already handled them. */
   readonly leftOut: readonly string[];
@@ -149,7 +138,6 @@ export function draftRecoveryPlan(
     action,
     composed,
     target,
-    command,
     options = {},
     leftOut,
     operationId,
@@ -197,12 +185,10 @@ export function draftRecoveryPlan(
     const warnings = mergeWarnings([...plannedSteps.warnings, ...warnOfEffects(stated)]);
     const effects = [...stated, ...deriveEffects(warnings, stated)];
     const risk = deriveRiskLevel(recovery.baseEffect, effects);
-    const left = plannedSteps.steps.filter(
+    const steps = plannedSteps.steps.filter(
       ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
     );
-    const steps = command === "" ? left : insertCustomCommand(left, command);
-    if (steps.length === 0 && left.length > 0) return { objections: [createMessage("recovery/no-place-for-command")] };
-    const late = [...(plannedSteps.blockers ?? []), ...listRebootBlockers(steps, command, deps.serversOn)];
+    const late = plannedSteps.blockers ?? [];
     if (late.length > 0) return { objections: late };
     if (steps.length === 0) return { objections: [createMessage("recovery/nothing-to-do")] };
     const unmetAssumption = createSnapshotConditionChecker(engine, snapshot).missing(assumptions);
@@ -234,7 +220,6 @@ export function draftRecoveryPlan(
         ...(recentRunCount >= dailyRunCountWarningThreshold
           ? [createWarning("recovery/often", [], { count: recentRunCount, target })]
           : []),
-        ...(command === "" ? [] : listCustomCommandWarnings(steps)),
         ...(steps.some(({ isTemporary }) => isTemporary) ? [createWarning("recovery/warning.restores", [])] : []),
         ...earlierRunWarnings,
         ...dependents,
@@ -247,11 +232,8 @@ export function draftRecoveryPlan(
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
       ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),
       ...(fencesFor !== undefined && { fencesFor }),
-      // The custom command that the user may edit, or null if editing is not offered. A plan that restarts no server
-      // cannot run a command, and a resumed rolling operation must keep its original command.
-      command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ rollingMember }) => rollingMember !== undefined) && {
-        rolling: { leftOut: [...leftOut], command },
+        rolling: { leftOut: [...leftOut], command: "" },
       }),
       ...((recovery.options ?? recovery.textOptions) !== undefined && { options }),
       assumptions: [...assumptions],
@@ -295,15 +277,9 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
   const later = runs.slice(runs.findIndex(({ runId }) => runId === run.runId) + 1);
   if (later.some((one) => one.action === action && one.steps.some(wasStepSent)))
     return createMessage("recovery/rest-overtaken");
-  const again = run.steps
-    .filter((one) => isCustomCommand(one.step) && wasStepSent(one) && progress.left.includes(one.step.turnOf ?? ""))
-    .slice(0, 1)
-    .map(({ step: { node } }) => createWarning("recovery/warning.command-again", [], { node }));
-  const earlierRunWarnings = [
-    ...again,
-    createWarning("recovery/warning.left-out", [], { members: progress.done.join(", ") }),
-  ];
-  return { action, target, command: rolling.command, leftOut: progress.done, operationId, earlierRunWarnings };
+  if (rolling.command !== "") return createMessage("recovery/rest-has-command", { members: progress.left.join(", ") });
+  const earlierRunWarnings = [createWarning("recovery/warning.left-out", [], { members: progress.done.join(", ") })];
+  return { action, target, leftOut: progress.done, operationId, earlierRunWarnings };
 }
 
 /** Plans how to undo a recovery run, using the run's journal record and a fresh poll of the cluster. */
@@ -353,7 +329,6 @@ export async function draftUndoPlan(
     target,
     risk,
     undoes: run.runId,
-    command: null,
     warnings: unmetPrecondition === null ? [] : [unmetPrecondition, ...warnings],
     effects: [...effects],
     assumptions: needed,

@@ -40,7 +40,7 @@ export async function draftResumePlan(
   if (missing !== null) return { objections: [missing] };
   const { action, traits, target, risk } = run;
   return buildPlanDraft(deps, cluster, steps, verifyWithinMs, {
-    ...{ action, traits, target, risk, assumptions, undoes: null, command: null, watchMs: 0 },
+    ...{ action, traits, target, risk, assumptions, undoes: null, watchMs: 0 },
     warnings: [createWarning("team/resume.warning", [], { at: run.approvedAt })],
     goal: [...getRemainingGoal(run)],
     confirmation: buildConfirmation(risk, 0, cluster, "continue", target),

@@ -46,6 +46,7 @@ async function showStep(deps: StepDisplayDeps, cluster: Cluster, step: Step): Pr
     ...(step.rollingMember !== undefined && { turnOf: step.rollingMember }),
     ...(step.isTemporary && { isTemporary: true }),
     ...(step.reboots && { reboots: true }),
+    ...(step.task && { task: step.task }),
     ...(step.independentPart !== undefined && { independentPart: step.independentPart }),
     ...(step.wrongRole !== undefined && {
       wrongRole: {

@@ -7,22 +7,17 @@ import { isOutOfReach } from "../../engine/shared/safety/total-loss";
 import { wasStepSent } from "../../recovery/journal/run-state";
 import type { ComposedRecovery } from "../../recovery/plan/composed";
 import { planForGoneMembers } from "./compose";
-import { installTitle, setAsideTitle } from "./member-files";
 
 /** The approval covers the members whose files the first run has moved aside. */
 export function listFollowers({ steps, target }: RunRecord): readonly string[] {
-  const emptied = steps.flatMap(({ step: { title } }) =>
-    title.code === setAsideTitle ? String(title.facts["member"]) : [],
-  );
+  const emptied = steps.flatMap(({ step: { task } }) => (task?.kind === "set-aside" ? task.member : []));
   return emptied.filter((member) => member !== target);
 }
 
-/** Returns the version of the data that the run has, or may have, put in place. An earlier release did not store it. */
+/** Returns the version of the data that the run has, or may have, put in place. */
 export function findInstalledVersion({ steps }: RunRecord): string | null {
-  const install = steps.find(({ step }) => step.title.code === installTitle);
-  if (install === undefined || !wasStepSent(install) || install.state === "broken") return null;
-  const version = install.step.title.facts["version"];
-  return version === undefined ? null : String(version);
+  const sent = steps.filter((one) => wasStepSent(one) && one.state !== "broken");
+  return sent.flatMap(({ step: { task } }) => (task?.kind === "install" ? task.version : []))[0] ?? null;
 }
 
 export function composeFinish(first: RunRecord): ComposedRecovery {

@@ -77,13 +77,11 @@ function parseFileSurvey(text: string): FileSurvey {
   };
 }
 
-export const setAsideTitle = "restore/rebuild.step.set-aside";
-export const installTitle = "restore/rebuild.step.install";
-
 export function buildSetAsideStep(target: RebuildMember, { dialect }: FileSite): Step {
   const { member, node, files, conditions } = target;
   return {
-    title: createMessage(setAsideTitle, { member }),
+    title: createMessage("restore/rebuild.step.set-aside", { member }),
+    task: { kind: "set-aside", member },
     node,
     effect: { kind: "run", command: buildCommand(target, { dialect }, "set_aside") },
     changes: true,
@@ -98,11 +96,11 @@ export function buildSetAsideStep(target: RebuildMember, { dialect }: FileSite):
   };
 }
 
-/** The title keeps the version for the journal, because no stopped server reports it. */
 export function buildInstallStep(target: RebuildMember, site: FileSite, version: string): Step {
   const { member, node, conditions } = target;
   return {
-    title: createMessage(installTitle, { member, version }),
+    title: createMessage("restore/rebuild.step.install", { member }),
+    task: { kind: "install", version },
     node,
     effect: { kind: "run", command: buildCommand(target, site, "install_copy") },
     changes: true,

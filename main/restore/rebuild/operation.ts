@@ -1,25 +1,31 @@
-// A rebuild from backup as a long operation: the leader's run, and then one for each other member. The journal is its record.
+// A rebuild from backup as a long operation: the leader's run, and then one for each other member.
 import { randomUUID } from "node:crypto";
 import { createMessage } from "../../../contract/i18n/message";
-import { defaultApprovalMs, toNotes } from "../../../contract/logic/operation";
-import { hasRecoveryTrait, hasRoleTrait } from "../../../contract/logic/traits";
+import { toNotes } from "../../../contract/logic/operation";
+import { hasRoleTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Operation } from "../../../contract/model/operation";
 import type { Plan, PlanResponse, RunRecord } from "../../../contract/model/recovery";
 import { refuse, type OperationController } from "../../operation/controller";
-import { describeDebt, isSettled, type Debt } from "../../operation/debts";
 import {
   attempt,
   Halt,
+  isRunOf,
   listOwnRuns,
   patienceMs,
+  save,
   waitUntilClear,
   type Execution,
   type Obstacle,
-  type Progress,
 } from "../../operation/execution";
-import { abandonRuns } from "../../operation/run-debts";
+import {
+  createRecord,
+  operationRecordSchema,
+  reopenRecord,
+  type OperationRecord,
+  type Outline,
+} from "../../operation/record";
 import { acknowledge, runWhenReady, type RunRequest } from "../../operation/runs";
 import { isRunUnresolved } from "../../recovery/journal/run-state";
 import { composeFinish, findInstalledVersion, listFollowers } from "./finish";
@@ -40,78 +46,48 @@ export interface Approval {
 
 /** Registers the kind, and returns the function that starts a rebuild. That resolves once the first run has begun. */
 export function createRebuilds(deps: RebuildDeps): (planned: PlannedRebuild, approval: Approval) => Promise<RunRecord> {
-  const { operations, findAssessment } = deps;
+  const { operations } = deps;
   const { runner, clock } = operations.deps;
-  const progresses = new Map<string, Progress>();
-  const listRuns = (operationId: string): readonly RunRecord[] =>
-    runner.listStoredRuns().filter((run) => run.operationId === operationId);
-
-  /** Describes the last rebuild of each cluster. */
-  function list(): readonly Operation[] {
-    const leaderRuns = runner.listStoredRuns().filter((run) => hasRecoveryTrait(run, "rebuilds-from-backup"));
-    return [...new Map(leaderRuns.map((run) => [run.clusterId, run])).values()].map((run) => {
-      const { operationId = run.runId, clusterId } = run;
-      const runs = listRuns(operationId);
-      return describeRebuild(
-        runs[0] ?? run,
-        runs,
-        progresses.get(operationId),
-        findAssessment(clusterId),
-        clock.nowMs(),
-      );
-    });
-  }
-
-  async function launch(
-    first: RunRecord,
-    runReason: string,
-    work: (execution: Execution) => Promise<void>,
-  ): Promise<void> {
-    const progress: Progress = { state: "running", waitsFor: [], problems: [] };
-    const execution: Execution = {
-      deps: operations.deps,
-      operationId: first.operationId ?? first.runId,
-      kind: "rebuild",
-      clusterIds: [first.clusterId],
-      runReason,
-      startedAt: clock.nowMs(),
-      expiresAt: first.approvedAt + defaultApprovalMs,
-      progress,
-      write: () => Promise.resolve(),
-    };
-    progresses.set(execution.operationId, progress);
-    await operations.launch(execution, async () => {
-      const isDone = await attempt(execution, () => work(execution));
-      const unfinished = progress.problems.length > 0 ? "stopped" : "paused";
-      progress.state = isDone ? "done" : unfinished;
-    });
-  }
-
-  operations.register({
-    list,
-    continue: async (operationId) => {
-      const [first] = listRuns(operationId);
-      if (first === undefined) return refuse(createMessage("operation/unknown", { id: operationId }));
+  const ledger = operations.register({
+    name: "rebuild",
+    schema: operationRecordSchema,
+    outline: (record, runs) => outlineRebuild(record, runs, clock.nowMs()),
+    resume: (record) => {
+      const first = runner.listStoredRuns().find((run) => isRunOf(record, run));
+      if (first === undefined) return refuse(createMessage("operation/unknown", { id: record.operationId }));
       const cluster = deps.getCluster(first.clusterId);
       operations.refuseWhileBusy([cluster], "rebuild");
-      await launch(first, first.reason, (execution) => finish(deps, execution, cluster, first));
+      return launch(reopenRecord(record), (execution) => finish(deps, execution, cluster, first));
     },
-    saveSettled: () => {
-      for (const { operationId } of list().filter(({ state }) => state === "replaced")) {
-        const last = listRuns(operationId).at(-1);
-        if (last !== undefined && last.isRepaid !== true) runner.amend(last.runId, { isRepaid: true });
-      }
+    // Once others have started every member, nothing is left to rebuild.
+    settle: (record, isPaid, debts) => {
+      const paid = debts.filter(isPaid);
+      const state = paid.length === debts.length ? "replaced" : record.state;
+      return { ...record, state, settled: [...record.settled, ...paid] };
     },
-    abandon: (operationId) => abandonRuns({ runner, findAssessment }, listRuns(operationId)),
   });
+
+  function launch(record: OperationRecord, work: (execution: Execution) => Promise<void>): Promise<void> {
+    const execution = ledger.createExecution(record);
+    return operations.launch(execution, async () => {
+      if (!(await attempt(execution, () => work(execution)))) return;
+      // Its runs cannot show this, because the operator may have finished a member by other means.
+      record.state = "done";
+      await save(execution);
+    });
+  }
 
   return async ({ cluster, plan }, { fingerprint, typed, reason }) => {
     operations.refuseWhileBusy([cluster], "rebuild");
-    const first = await runner.approve(plan.planId, fingerprint, typed, reason, { operationId: randomUUID() });
-    await launch(first, reason, async (execution) => {
+    const operationId = randomUUID();
+    const first = await runner.approve(plan.planId, fingerprint, typed, reason, { operationId });
+    const { operator, approvedAt } = first;
+    const record = createRecord({ operationId, clusterIds: [cluster.clusterId], operator, reason, approvedAt });
+    await launch(record, async (execution) => {
       requireDone(await runner.ended(first.runId));
       for (const member of listFollowers(first)) await refill(deps, execution, cluster, member);
     });
+    await ledger.replaceEarlier(record);
     return first;
   };
 }
@@ -197,44 +173,25 @@ function review({ target, effects = [] }: Plan): Obstacle | null {
   return losses.length === 0 ? null : { notes: toNotes(target, losses), patienceMs: 0 };
 }
 
-export function describeRebuild(
-  first: RunRecord,
-  runs: readonly RunRecord[],
-  progress: Progress | undefined,
-  assessment: Assessment | null,
-  nowMs: number,
-): Operation {
-  const { operationId = first.runId, clusterId, clusterName: name, operator, approvedAt } = first;
-  const last = runs.at(-1) ?? first;
+export function outlineRebuild(record: OperationRecord, runs: readonly RunRecord[], nowMs: number): Outline {
+  const [first, last] = [runs[0], runs.at(-1)];
+  const title = createMessage("restore/rebuild.title", { name: first?.clusterName ?? "" });
+  if (first === undefined || last === undefined)
+    return { title, parts: [], debts: [], isComplete: false, canContinue: false };
   const parts = [first.target, ...listFollowers(first)].map((member) => describePart(member, runs));
-  const isComplete = parts.every(({ stage }) => stage === "done");
-  const expiresAt = approvedAt + defaultApprovalMs;
-  const canContinue = findInstalledVersion(first) !== null && nowMs <= expiresAt;
-  const state = decideState(progress, last, { isComplete, canContinue });
-  const isLeft = state === "stopped" || state === "paused" || state === "interrupted";
-  const evidence = { sinceMs: last.endedAt ?? 0, assessment, runs };
-  const debts = parts.flatMap(({ name: member, stage }): Debt | [] =>
-    stage === "done" ? [] : { kind: "server", clusterId, member },
-  );
-  const owed = isLeft && last.isRepaid !== true ? debts.filter((debt) => !isSettled(debt, evidence)) : [];
-  const isMadeGood = isLeft && debts.length > 0 && owed.length === 0;
-  const failure = last.state === "done" ? [] : toNotes(last.target, [last.verdict ?? []].flat());
-  const waysOn: Operation["actions"] = canContinue ? ["continue", "abandon"] : ["abandon"];
-  const actions = isLeft && !isMadeGood ? waysOn : [];
+  const left = parts.filter(({ stage }) => stage !== "done");
+  const canContinue = findInstalledVersion(first) !== null && nowMs <= record.expiresAt;
+  const isAcknowledged = last.endedAt !== null && !last.needsAcknowledgement;
+  const isOver = record.state === "done" || record.state === "replaced" || (isAcknowledged && !canContinue);
   return {
-    operationId,
-    kind: "rebuild",
-    title: createMessage("restore/rebuild.title", { name }),
-    clusterIds: [clusterId],
-    state: isMadeGood ? "replaced" : state,
-    operator,
-    approvedAt,
-    expiresAt,
+    title,
     parts,
-    waitsFor: progress?.waitsFor ?? [],
-    problems: progress?.problems ?? failure,
-    owes: owed.map((debt) => describeDebt(name, debt)),
-    actions: state === "running" ? ["pause"] : actions,
+    debts: isOver ? [] : left.map(({ name }) => ({ kind: "server", clusterId: first.clusterId, member: name })),
+    // The last member may still be copying its data after its run.
+    isComplete: left.length === 0 && record.state === "interrupted",
+    canContinue,
+    problems: last.state === "done" || record.state === "done" ? [] : toNotes(last.target, [last.verdict ?? []].flat()),
+    isAcknowledged,
   };
 }
 
@@ -243,21 +200,4 @@ function describePart(name: string, runs: readonly RunRecord[]): Operation["part
   const begun = run?.state === "done" ? "done" : "begun";
   const stage = run === undefined ? "waiting" : begun;
   return { name, stage, state: createMessage(`operation/part.${stage}`) };
-}
-
-/**
- * Only the process that executed it knows why it ended between two runs. A failure must be acknowledged before its repair,
- * so that ends only a rebuild that cannot be continued.
- */
-function decideState(
-  progress: Progress | undefined,
-  last: RunRecord,
-  { isComplete, canContinue }: Readonly<Record<"isComplete" | "canContinue", boolean>>,
-): Operation["state"] {
-  const state = progress?.state;
-  if (state === "running" || state === "pausing" || state === "done") return state;
-  if (state === undefined && isComplete) return "done";
-  const isAcknowledged = last.endedAt !== null && !last.needsAcknowledgement;
-  if (last.isAbandoned === true || (isAcknowledged && !canContinue)) return "abandoned";
-  return state ?? (last.state === "failed" ? "stopped" : "interrupted");
 }

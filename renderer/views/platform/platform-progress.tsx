@@ -85,11 +85,11 @@ export function PlatformRunCard({
           })}
         </h2>
         {state === "running" && (
-          <NeedsRole request="platform:halt">
+          <NeedsRole request="operation:pause">
             <Button
               variant="default"
               flex="none"
-              onClick={() => void unwrapOrShowError(request("platform:halt", { platformRunId }))}
+              onClick={() => void unwrapOrShowError(request("operation:pause", { operationId: platformRunId }))}
             >
               {t("platform/halt")}
             </Button>

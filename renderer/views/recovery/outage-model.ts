@@ -34,5 +34,5 @@ export function findOutageForRun(
   const outage =
     findOutageAt(history, run.approvedAt, [run]) ??
     listIncidents(history, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
-  return outage === undefined ? null : { ...outage, isPlanned: isPlannedOutage(history, outage) };
+  return outage === undefined ? null : { ...outage, isPlanned: isPlannedOutage(outage) };
 }

@@ -20,6 +20,7 @@ import { PlanSteps } from "./plan-steps";
 import { PlanTopology } from "./plan-topology";
 import { buildRunApproval } from "./run-approval";
 import { declineStartCheck } from "./use-start-check";
+import { listRestartedMembers } from "../../../contract/logic/rolling-progress";
 
 /** The diagram of more servers follows the warnings, which must be in view because the approval always is. */
 const maxServersDrawnFirst = 3;
@@ -88,7 +89,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
             </section>
           )}
           <PlanSteps steps={plan.steps} startsShort />
-          {plan.command !== null && (
+          {listRestartedMembers(plan).length > 0 && (
             <button type="button" className="plain-button link" onClick={() => navigate({ kind: "patch" })}>
               {t("ui/patch.instead")}
             </button>

@@ -65,7 +65,7 @@ function RehearsalProgress(props: RehearsalViewProps): ReactElement {
   const [present, isLastHalf] = [halves.at(-1), halves.length > 1];
   const waitsFor = isLastHalf ? undefined : present?.rehearsal?.waitsFor;
   const stop = async (): Promise<void> => {
-    const reply = await unwrapOrShowError(request("rehearsal:stop", { rehearsalId: props.change.changeId }));
+    const reply = await unwrapOrShowError(request("operation:pause", { operationId: props.change.changeId }));
     setStopping(reply !== null);
   };
   return (
@@ -73,7 +73,7 @@ function RehearsalProgress(props: RehearsalViewProps): ReactElement {
       <div className="row between wraps">
         <h2 style={{ fontSize: 18 }}>{t("rehearsal/outcome.running")}</h2>
         {!isLastHalf && (
-          <NeedsRole request="rehearsal:stop">
+          <NeedsRole request="operation:pause">
             <Button variant="default" disabled={isStopping} onClick={() => void stop()}>
               {t(isStopping ? "ui/stopping" : "ui/rehearsal.stop")}
             </Button>

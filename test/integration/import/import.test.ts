@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -10,6 +10,7 @@ import { readHostsFromFile } from "../../../main/import/read-hosts";
 import type { ParsedHosts } from "../../../main/import/parse-result";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { createRunnerHarness } from "../../unit/recovery/runner-harness";
+import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 
 let directory: string;
 beforeEach(() => {
@@ -349,8 +350,7 @@ describe("evenkeel import", () => {
       err: (line) => void (line.startsWith("The file was read as ") ? (readAs = line) : printLine(line)),
     });
   };
-  const kept = (): readonly ImportedHost[] =>
-    JSON.parse(readFileSync(join(directory, "data", "hosts.json"), "utf8")) as readonly ImportedHost[];
+  const kept = (): readonly ImportedHost[] => readRecord(join(directory, "data"), "hosts") as readonly ImportedHost[];
 
   it("shows what an import would change, and changes nothing until it is accepted", async () => {
     const path = put("hosts", "db1 ansible_user=ops\ndb2\n");
@@ -397,7 +397,7 @@ describe("evenkeel import", () => {
       members: [{ member: "db1", node: "db1", settings: {} }],
       addedAt: 0,
     };
-    put("data/inventory.json", JSON.stringify([cluster]));
+    writeRecord(join(directory, "data"), "inventory", [cluster]);
     for (const run of here.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
     const path = put("hosts", "db1 ansible_user=ops\n");
     expect(await evenkeel("import", path, "--accept")).toBe(3);

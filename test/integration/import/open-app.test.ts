@@ -6,6 +6,7 @@ import { runCommand } from "../../../main/cli/command";
 import { openTestCore, type TestCore } from "../core/open-core";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
+import { writeRecord } from "../../../tools/lab/saved-state";
 
 describe.skipIf(isSshdMissing)("importing hosts while the app is running", () => {
   let ssh: SshFixture;
@@ -50,7 +51,7 @@ Host db1
     const path = join(ssh.directory, "hosts");
     const login = { host: "db1", port: await findFreePort(["127.0.0.1"]) };
     await core.ask("hosts:save-imported", { name: "db1", login, groups: [], source: path });
-    writeFileSync(join(core.directory, "inventory.json"), JSON.stringify([cluster]));
+    writeRecord(core.directory, "inventory", [cluster]);
     await core.ask("fleet:read", undefined);
     expect((await core.read("1")).nodes[0]?.reachability.state).toBe("unreachable");
 

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster, Node } from "../../../contract/model/inventory";
@@ -10,6 +10,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { createRunnerHarness } from "../../unit/recovery/runner-harness";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { openTestCore, type TestCore } from "../core/open-core";
+import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 
 describe.skipIf(isSshdMissing)("the login of a saved host", () => {
   let ssh: SshFixture;
@@ -33,7 +34,7 @@ Host db1 db2
     );
     core = openTestCore(join(ssh.directory, "config"));
     rightPort = (await ssh.sshd()).port;
-    writeFileSync(join(core.directory, "inventory.json"), JSON.stringify(clusters));
+    writeRecord(core.directory, "inventory", clusters);
     await core.ask("fleet:read", undefined);
   });
   afterAll(async () => {
@@ -55,7 +56,7 @@ Host db1 db2
   });
   const clusters = [cluster("1", ["db1", "db2"]), cluster("2", ["db1"])];
   const kept = (): readonly (readonly Node[])[] =>
-    (JSON.parse(readFileSync(join(core.directory, "inventory.json"), "utf8")) as Cluster[]).map(({ nodes }) => nodes);
+    (readRecord(core.directory, "inventory") as Cluster[]).map(({ nodes }) => nodes);
   const seen = async (clusterId: string, name: string): Promise<HostHealthAndMetrics | undefined> =>
     (await core.read(clusterId)).nodes.find(({ node }) => node === name);
   const evenkeel = async (data: string, ...argv: readonly string[]): Promise<readonly [number, readonly string[]]> => {
@@ -137,7 +138,7 @@ Host db1 db2
     const data = join(ssh.directory, "data");
     const under = { ...clusters[1], clusterId: harness.last().clusterId, name: "busy" };
     mkdirSync(data);
-    writeFileSync(join(data, "inventory.json"), JSON.stringify([clusters[0], under]));
+    writeRecord(data, "inventory", [clusters[0], under]);
     const journal = openJournal(join(data, "journal.log"), systemClock);
     for (const run of harness.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
     const [code, lines] = await evenkeel(data, "login", "orders-1", "--user", "ops");
@@ -145,7 +146,7 @@ Host db1 db2
       3,
       expect.stringContaining("A recovery is in progress on busy. The login was not changed"),
     ]);
-    expect(JSON.parse(readFileSync(join(data, "inventory.json"), "utf8"))).toEqual([clusters[0], under]);
+    expect(readRecord(data, "inventory")).toEqual([clusters[0], under]);
     for (const run of harness.journal.lines) journal.write(run);
     journal.close();
     expect((await evenkeel(data, "login", "orders-1", "--user", "ops"))[0]).toBe(0);

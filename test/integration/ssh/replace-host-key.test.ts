@@ -14,7 +14,7 @@ import {
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";
-import { StoreError } from "../../../main/store/durable-file";
+import { StoreError } from "../../../main/store/store-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, type FakeUser } from "./fake-user";

@@ -12,6 +12,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import { writeRecord } from "../../../tools/lab/saved-state";
 import "../../../tools/setup/all-engines";
 
 const cannotRun =
@@ -90,7 +91,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)("saving secrets
       "IdentitiesOnly yes",
     ];
     writeFileSync(config, `${[...hosts, standard.join("\n  ")].join("\n")}\n`);
-    writeFileSync(join(data, "inventory.json"), JSON.stringify([buildCluster(hosts, transport)]));
+    writeRecord(data, "inventory", [buildCluster(hosts, transport)]);
     const core = createCore({
       userDataDirectory: data,
       version: "0.0.0",

@@ -10,6 +10,7 @@ import type { ReasonToUseSystemSsh } from "../../../main/ssh/config/resolved-log
 import { describeSshClientChoice } from "../../../main/ssh/transport";
 import { getSshdPath } from "../../../tools/lab/sshd";
 import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
+import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transport of a login", () => {
   let world: TransportFixture;
@@ -108,11 +109,10 @@ describe("evenkeel", () => {
       members: [{ member: name, node: name, settings: {} }],
       addedAt: 0,
     });
-    const path = join(directory, "inventory.json");
     const written = [cluster("older"), cluster("chosen", "system")];
-    writeFileSync(path, JSON.stringify(written));
+    writeRecord(directory, "inventory", written);
     expect(await evenkeel("list")).toBe(0);
     expect(lines).toEqual(["older\tpostgresql\t1", "chosen\tpostgresql\t1"]);
-    expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(written);
+    expect(readRecord(directory, "inventory")).toEqual(written);
   });
 });

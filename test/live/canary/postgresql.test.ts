@@ -82,7 +82,8 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     await evenkeel.run("clients", "remove-query", "c");
 
     const command = `echo "listen_addresses = 'localhost'" >> /var/lib/postgresql/15/main/postgresql.auto.conf`;
-    const { outcome, run } = await approve("recover", "c", "restart-server", "p2", "--command", command);
+    await lab.run("p2", command);
+    const { outcome, run } = await approve("recover", "c", "restart-server", "p2");
     expect([outcome, run.verdict.text]).toEqual([
       "failed",
       expect.stringContaining("connections to its port 5432 fail"),

@@ -8,7 +8,7 @@ const unit = "postgresql@15-main";
 const command = "touch /root/begun; until test -e /root/go; do sleep 1; done; touch /root/ended";
 
 it.skipIf(checkLabRequirements("postgresql") !== null)(
-  "without watch, a rolling restart gives way to a failover from another terminal",
+  "without watch, a rolling restart with a command is a patch, and gives way to a failover from another terminal",
   { timeout: 400_000 },
   async () => {
     const lab = await startLab(["postgresql"]);
@@ -38,16 +38,12 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
     const { plan } = await ask("failover", "c", successor, "--dry-run");
     const failover = await run("failover", "c", successor, "--fingerprint", plan.fingerprint);
     expect(failover).toEqual({ code: 0, text: expect.stringContaining(`its command on ${busy}`) });
-    expect(await rolling).toEqual({ code: 3, text: expect.stringContaining("left to finish") });
-    expect((await ask("runs")).operations).toMatchObject([{ kind: "rolling-restart", owes: [{}] }]);
-    await run("status", "c");
+    expect((await ask("runs")).operations).toMatchObject([{ kind: "patch" }]);
 
-    const { actions } = await ask("actions", "c");
-    const { name } = actions.find(({ target, isAvailable }) => target === busy && isAvailable);
-    expect(await run("recover", "c", name, busy, "--yes")).toMatchObject({ code: 1 });
     await lab.run(busy, "touch /root/go");
-    await vi.waitFor(() => lab.run(busy, "test -e /root/ended"), patient);
-    expect(await run("recover", "c", name, busy, "--yes")).toMatchObject({ code: 0 });
+    expect((await rolling).code).not.toBe(0);
+    await lab.run(busy, `test -e /root/ended && systemctl is-active ${unit}`);
+    expect((await lab.attempt(successor, "test -e /root/begun")).code).toBe(1);
   },
 );
 
@@ -57,7 +53,13 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
   async () => {
     const { lab, run, ask } = await openNight(["postgresql"], []);
     const [{ name }] = (await ask("list")).clusters;
-    const rolling = run("recover", name, "rolling-restart", "--command", command, "--yes");
+    // The first server's start waits for the test.
+    const dropIn = `/run/systemd/system/${unit}.service.d`;
+    await lab.run(
+      "p2",
+      `mkdir -p ${dropIn}; echo '[Service]\nExecStartPre=/bin/sh -c "${command}"' >${dropIn}/wait.conf; systemctl daemon-reload`,
+    );
+    const rolling = run("recover", name, "rolling-restart", "--yes");
     await vi.waitFor(() => lab.run("p2", "test -e /root/begun"), patient);
     const [{ operationId }] = (await ask("runs")).operations;
     const id = operationId.slice(0, 8);

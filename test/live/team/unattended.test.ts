@@ -1,9 +1,10 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { createInstallation } from "../../../tools/lab/installation";
 import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
 import { startLab } from "../../../tools/lab/start-lab";
 import { startReceiver } from "../../unit/alerts/receiver";
+import { readRecord } from "../../../tools/lab/saved-state";
 
 const patient = { timeout: 75_000, interval: 300 };
 
@@ -52,8 +53,12 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
     await server.startWatch();
     await expect.poll(server.readOutput, patient).toContain("kernel update");
     await expect
-      .poll(() => readFileSync(`${server.directory}/leaders.json`, "utf8"), patient)
-      .toMatch(/"isDoubted": ?false/);
+      .poll(
+        () =>
+          readRecord(server.directory, "failover-readiness", readRecord(server.directory, "inventory")[0].clusterId),
+        patient,
+      )
+      .toMatchObject({ isDoubted: false });
 
     // p1 is only cut off, and its fencing command does nothing.
     await lab.faults.stopSshd("p1");

@@ -22,6 +22,7 @@ function poll(second: number, rates: Rates): ClusterMetricsWithEvidence {
       : { state: "known", value, unit: "per-second", evidence: broker };
   };
   return {
+    traits: { "kafka/figure.messages": ["throughput"], "kafka/figure.bytesOut": ["throughput"] },
     nodes: [],
     evidence: brokers.map((id) => ({
       id,

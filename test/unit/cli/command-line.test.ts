@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { findCliCommand } from "../../../main/cli/commands";
-import { replaceFileWithBackup } from "../../../main/store/durable-file";
 import { readCase } from "../../../tools/record/case";
+import { writeRecord } from "../../../tools/lab/saved-state";
 
 /**
  * Checks what a monitoring system receives from a command that does no work: the exit code and a first line that it can
@@ -100,7 +100,7 @@ describe("the command line with no saved clusters", () => {
     const nodes = [{ node: "db-1", login: { host: "127.0.0.1", port: 1 } }];
     const members = [{ ...readCase("etcd", "healthy").members[0]?.member, member: "db-1", node: "db-1" }];
     const cluster = { clusterId: "1", name: "db", engine: "etcd", nodes, members, addedAt: 0 };
-    replaceFileWithBackup(join(data, "inventory.json"), JSON.stringify([cluster]));
+    writeRecord(data, "inventory", [cluster]);
     await vi.waitFor(() => expect(lines.at(-1)).toMatch(/^\[unknown\] db: /), { timeout: 30_000 });
     end();
     expect(await first).toBe(0);
@@ -116,19 +116,16 @@ describe("the command line with no saved clusters", () => {
     ["en", "Use a number from 1 to 65535, or an empty string for the ssh_config default."],
     ["zh-CN", "请使用 1 到 65535，或传入空字符串以使用 ssh_config 中的配置。"],
   ])("rejects an invalid port with a translated message: %s", async (language, toDo) => {
-    writeFileSync(
-      join(directory, "data", "inventory.json"),
-      JSON.stringify([
-        {
-          clusterId: "db",
-          name: "db",
-          engine: "postgresql",
-          nodes: [{ node: "db1", login: { host: "db1" } }],
-          members: [{ member: "db1", node: "db1", settings: {} }],
-          addedAt: 0,
-        },
-      ]),
-    );
+    writeRecord(join(directory, "data"), "inventory", [
+      {
+        clusterId: "db",
+        name: "db",
+        engine: "postgresql",
+        nodes: [{ node: "db1", login: { host: "db1" } }],
+        members: [{ member: "db1", node: "db1", settings: {} }],
+        addedAt: 0,
+      },
+    ]);
     for (const port of ["0", "00", "65536", "70000", "-1", "22x", "0x16", "1e3", " 22"]) {
       const { code, out, err } = await evenkeel("login", "db", `--port=${port}`, "--language", language);
       expect([port, code, out, err.map((line) => line.endsWith(toDo))]).toEqual([port, 3, [], [true]]);

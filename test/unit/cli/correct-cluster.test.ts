@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -12,6 +12,7 @@ import { engines } from "../../../tools/setup/all-engines";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { openAuditLog } from "../../../main/store/audit-log";
 import { createRunnerHarness } from "../recovery/runner-harness";
+import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 
 let data: string;
 const cluster: Cluster = {
@@ -24,7 +25,7 @@ const cluster: Cluster = {
 };
 beforeEach(() => {
   data = mkdtempSync(join(tmpdir(), "evenkeel-correct-"));
-  writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster, { ...cluster, clusterId: "2", name: "other" }]));
+  writeRecord(data, "inventory", [cluster, { ...cluster, clusterId: "2", name: "other" }]);
 });
 afterEach(() => rmSync(data, { recursive: true }));
 
@@ -34,7 +35,7 @@ async function evenkeel(...argv: readonly string[]): Promise<readonly [number, r
   const parts = { version: "0", defaultDirectory: data, out: print, err: print };
   return [await runCommand([...argv, "--data", data, "--ssh-config", join(data, "none")], parts), lines];
 }
-const kept = (): Cluster[] => JSON.parse(readFileSync(join(data, "inventory.json"), "utf8")) as Cluster[];
+const kept = (): Cluster[] => readRecord(data, "inventory") as Cluster[];
 const changes = () =>
   openAuditLog(join(data, "changes.log"), clusterChangeAuditEntrySchema)
     .records()
@@ -84,7 +85,7 @@ it("renames and removes a cluster, but refuses both while a recovery is open", a
 
   const here = createRunnerHarness([{ name: "a", undo: "by" }]);
   await here.run();
-  writeFileSync(join(data, "inventory.json"), JSON.stringify([{ ...cluster, clusterId: here.last().clusterId }]));
+  writeRecord(data, "inventory", [{ ...cluster, clusterId: here.last().clusterId }]);
   const journal = openJournal(join(data, "journal.log"), systemClock);
   for (const run of here.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
   for (const words of [

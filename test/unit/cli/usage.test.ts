@@ -23,6 +23,7 @@ async function runBare(argv: string[], more = {}) {
 describe("a mistake on the command line", () => {
   it("is reported with a suggestion if a similar name exists, and changes nothing", async () => {
     const fixture = openFixture(2);
+    await fixture.evenkeel("list");
     const before = fixture.digests();
     for (const [line, expected] of [
       ["chekc orders", 'Unknown command "chekc". Did you mean check?'],

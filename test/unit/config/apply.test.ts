@@ -170,7 +170,7 @@ it("passes a name on to another cluster, and refuses one that stays in use", asy
 });
 
 it("exports imported hosts that are in no cluster, and brings them back", async () => {
-  const { apply, evenkeel, exportText, work, write } = openInstallation();
+  const { apply, evenkeel, exportText, work, editRecord } = openInstallation();
   const path = join(work, "hosts.csv");
   writeFileSync(path, "name,address,user,port,groups\nspare-1,192.0.2.7,ops,2222,spares\n");
   expect(await evenkeel("import", path, "--accept")).toMatchObject({ code: 0 });
@@ -184,7 +184,7 @@ it("exports imported hosts that are in no cluster, and brings them back", async 
     source: path,
   });
 
-  write("hosts.json", "[]");
+  editRecord("hosts", (hosts) => hosts.splice(0));
   expect((await apply(text)).out).toContain("+ imported-hosts.spare-1");
   expect((await apply(text, "--prune")).out).toBe("No change.");
   await apply(bare, "--prune");

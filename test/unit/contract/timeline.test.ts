@@ -3,6 +3,7 @@ import type { Finding } from "../../../contract/model/health";
 import type { EventActivePeriod } from "../../../contract/model/history/event-history";
 import { listFindingSpans, buildEventTimeline, listLeaderChanges } from "../../../contract/logic/timeline";
 import { explainTakeover } from "../../../contract/logic/explain-takeover";
+import { addEventTraits } from "../../../main/migrations/format-4/judge-events";
 
 const minuteMs = 60_000;
 
@@ -14,7 +15,7 @@ function found(from: number, until: number, one: Finding): EventActivePeriod {
   return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
 }
 function role(from: number, member: string, name: string): EventActivePeriod {
-  const told = { kind: "role", member, role: `postgresql/role.${name}` } as const;
+  const told = addEventTraits({ kind: "role", member, role: `postgresql/role.${name}` });
   return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
 }
 
@@ -51,7 +52,7 @@ it.each([
     fromMs,
     untilMs: fromMs + 1,
     end: "over",
-    told: { kind: "role", member: "m", role: one },
+    told: addEventTraits({ kind: "role", member: "m", role: one }),
   });
   expect(listLeaderChanges({ episodes: [reported(0, before), reported(1, after), reported(2, before)] })).toEqual([
     { kind: "leads", fromMs: 1, member: "m", role: after, before: null },

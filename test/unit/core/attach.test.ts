@@ -107,7 +107,8 @@ it("treats an administrator who attaches as a viewer exactly as a viewer", async
 
 it("keeps custom commands, which run as root, from an operator", async () => {
   const session = await (await startServer()).attach("operate");
-  const plan = (command) => session.handle("recovery:plan", { clusterId: "c", action: "a", target: "t", command });
+  const plan = (submitCommand) =>
+    session.handle("recovery:plan", { clusterId: "c", action: "a", target: "t", options: { submitCommand } });
   expect((await plan("reboot")).sentence).toEqual({
     code: "attach/not-allowed",
     facts: { person: "ann", group: "evenkeel-admin" },

@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { createCore } from "../../../main/core/core";
 import type { BackendApi } from "../../../main/ipc/port";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
+import { writeRecord } from "../../../tools/lab/saved-state";
 import "../../../tools/setup/all-engines";
 
 const leftInDoubt: RunRecord = {
@@ -96,7 +98,7 @@ describe("core startup", () => {
       members: [{ member: engine, node: engine, settings: {} }],
       addedAt: 0,
     }));
-    writeFileSync(join(directory, "inventory.json"), JSON.stringify(clusters));
+    writeRecord(directory, "inventory", clusters);
   }
 
   async function evenkeel(...argv: readonly string[]): Promise<{ code: number; out: string[]; err: string[] }> {
@@ -222,8 +224,8 @@ describe("core startup", () => {
   });
 
   it.each([
-    ["en", "EVENKEEL UNKNOWN - Evenkeel cannot use "],
-    ["zh-CN", "EVENKEEL UNKNOWN - Evenkeel 无法使用数据目录 "],
+    ["en", "state.sqlite cannot be read"],
+    ["zh-CN", "EVENKEEL UNKNOWN - 无法读取"],
   ])("the command line prints the startup error on its first line: %s", async (language, first) => {
     const data = join(directory, "ssh_config", "below-a-file");
     const { code, out, err } = await evenkeel("check", "etcd", "--data", data, "--language", language);
@@ -232,19 +234,21 @@ describe("core startup", () => {
     expect(out[0]).toContain(data);
   });
 
-  const settings = (readOnly: boolean): string =>
-    JSON.stringify({ language: "zh-CN", colours: "dark", readOnly, cycleSeconds: 7 });
+  const corrupt = (hasCopy = false) => {
+    if (!hasCopy) rmSync(join(directory, "state-copy.sqlite"), { force: true });
+    writeFileSync(join(directory, "state.sqlite"), garbage);
+  };
+  const garbage = "not a database".repeat(100);
   const summarize = async (): Promise<readonly string[]> =>
     (await ask("damage:read", undefined)).map(({ sentence }) => sentence.code);
 
   it("stays read-only after its settings were corrupted, with or without a backup, until the user changes that", async () => {
-    for (const copy of [settings(false), "{", null]) {
-      rmSync(join(directory, "damaged"), { recursive: true, force: true });
-      writeFileSync(join(directory, "preferences.json"), settings(true).slice(0, 30));
-      rmSync(join(directory, "preferences.json.bak"), { force: true });
-      if (copy !== null) writeFileSync(join(directory, "preferences.json.bak"), copy);
-      const isCopyGood = copy === settings(false);
-      const code = `store/settings-damaged.${isCopyGood ? "copy-before" : "nothing"}`;
+    for (const isCopyGood of [true, false]) {
+      open();
+      await ask("preferences:write", { ...(await ask("preferences:read", undefined)), cycleSeconds: 7 });
+      await close();
+      corrupt(isCopyGood);
+      const code = `store/damaged.${isCopyGood ? "copy-before" : "nothing"}`;
       const cycleSeconds = isCopyGood ? 7 : 5;
       for (let start = 1; start <= 3; start += 1) {
         open();
@@ -267,21 +271,21 @@ describe("core startup", () => {
 
   it("reports a corrupt inventory in the window and on the command line until the user acknowledges it", async () => {
     keep("etcd");
-    writeFileSync(join(directory, "inventory.json"), "[{");
+    corrupt();
     for (const [language, said] of [
-      ["en", "started without its contents"],
-      ["zh-CN", "已重置为空"],
+      ["en", "had no copy"],
+      ["zh-CN", "没有副本"],
     ] as const) {
       const { code, out, err } = await evenkeel("check", "etcd", "--language", language);
       expect([code, out, err]).toEqual([3, [expect.stringContaining(said)], [expect.stringContaining(said)]]);
       // The unknown cluster may have been in the corrupt inventory.
-      expect(out[0]).toMatch(/^EVENKEEL UNKNOWN - (There is no cluster etcd|清单中没有集群 etcd).*inventory\.json/);
+      expect(out[0]).toMatch(/^EVENKEEL UNKNOWN - (There is no cluster etcd|清单中没有集群 etcd).*state\.sqlite/);
     }
     open();
     const [damage, ...others] = await ask("damage:read", undefined);
-    expect([damage?.file, others]).toEqual(["inventory.json", []]);
-    expect(readFileSync(String(damage?.sentence.facts.aside), "utf8")).toBe("[{");
-    for (const damageId of ["../inventory.json", "inventory.json"]) await ask("damage:acknowledge", { damageId });
+    expect([damage?.file, others]).toEqual(["state.sqlite", []]);
+    expect(readFileSync(String(damage?.sentence.facts.aside), "utf8")).toBe(garbage);
+    for (const damageId of ["../state.sqlite", "state.sqlite"]) await ask("damage:acknowledge", { damageId });
     expect(await summarize()).toEqual(["store/damaged.nothing"]);
     expect(await ask("damage:acknowledge", { damageId: damage?.damageId ?? "" })).toEqual([]);
     expect((await evenkeel("check", "etcd")).out[0]).toMatch(/^EVENKEEL UNKNOWN - There is no cluster etcd/);
@@ -289,20 +293,20 @@ describe("core startup", () => {
 
   it("reports a mistyped cluster only as unknown once the inventory is rewritten, even if the corruption is unacknowledged", async () => {
     keep("etcd");
-    writeFileSync(join(directory, "inventory.json"), "[{");
+    corrupt();
     expect((await evenkeel("list")).err).toHaveLength(1);
     keep("zookeeper");
     const { out, err } = await evenkeel("check", "zokeeper");
     expect(out).toEqual([expect.stringMatching(/^EVENKEEL UNKNOWN - There is no cluster zokeeper(?!.*corrupt)/)]);
-    expect(err).toEqual([expect.stringContaining("started without its contents")]);
+    expect(err).toEqual([expect.stringContaining("had no copy")]);
   });
 
   it("reports corruption on a headless computer until it is acknowledged on the command line", async () => {
     keep("etcd");
-    writeFileSync(join(directory, "inventory.json"), "[{");
+    corrupt();
     for (const seen of [[], ["--damage-seen"]]) {
       const { code, err } = await evenkeel("list", ...seen);
-      expect([code, err]).toEqual([0, [expect.stringContaining("started without its contents")]]);
+      expect([code, err]).toEqual([0, [expect.stringContaining("had no copy")]]);
     }
     expect(await evenkeel("list", "--damage-seen")).toEqual({ code: 0, out: [], err: [] });
     open();
@@ -313,11 +317,14 @@ describe("core startup", () => {
 
   it("immediately reports a file that is corrupted while the core is running", async () => {
     keep("etcd", "zookeeper");
+    const copy = readFileSync(join(directory, "state.sqlite"));
     const received: string[] = [];
     open().onEvent((name) => void received.push(name));
     await ask("cluster:forget", { clusterId: "zookeeper" });
-    writeFileSync(join(directory, "inventory.json"), "not what was written");
-    // The backup does not include the latest change.
+    // The copy does not include the latest change yet.
+    writeFileSync(join(directory, "state-copy.sqlite"), copy);
+    corrupt(true);
+    await setImmediate();
     expect((await ask("fleet:read", undefined)).map(({ clusterId }) => clusterId)).toEqual(["etcd", "zookeeper"]);
     expect(received).toContain("damage:changed");
     expect(await summarize()).toEqual(["store/damaged.copy-before"]);

@@ -33,6 +33,7 @@ import { unavailableKeyStorage } from "../../../main/store/secrets";
 import { createRunnerHarness } from "../recovery/runner-harness";
 import { buildFindingAssessment } from "../store/sample-assessments";
 import { openFixture } from "../upgrade/fixture";
+import { openHistoryStore } from "../../support/stores";
 
 const steps = [
   { name: "a", undo: "by" },
@@ -212,8 +213,8 @@ describe("a journal that is damaged while it is open", () => {
 
 describe("a corrupt history", () => {
   async function recordEvents() {
-    const path = join(makeDirectory(), "past.sqlite");
-    const open = () => createEventHistoryStore({ path, nowMs: () => 10_000_000, maxBytes: 2 ** 26 });
+    const path = join(makeDirectory(), "history.sqlite");
+    const open = () => openHistoryStore(createEventHistoryStore, { path, nowMs: () => 10_000_000, maxBytes: 2 ** 26 });
     const store = open();
     for (let poll = 0; poll < 1_000; poll += 1)
       store.note(buildFindingAssessment(poll * 5_000, poll % 2 === 0 ? null : "degraded"));
@@ -227,7 +228,7 @@ describe("a corrupt history", () => {
     zeroPage(path, middlePage);
     for (const store of [open(), open()]) {
       const read = await store.read("one", 0, 10_000_000);
-      expect(read.problem.code).toBe("store/past-damaged");
+      expect(read.problem.code).toBe("store/history-damaged");
       expect([read.episodes[0], read.episodes.at(-1)]).toEqual([episodes[0], episodes.at(-1)]);
       expect(read.episodes.length).toBeGreaterThan(0.95 * episodes.length);
       expect((await store.read("one", 10_000_001, 10_000_002)).problem).toBeNull();
@@ -253,7 +254,7 @@ describe("a corrupt history", () => {
     const [{ name }] = fixture.readJson("inventory.json");
     expect((await fixture.evenkeel("incidents")).err).toContain("corrupt");
     const check = async () => JSON.parse((await fixture.evenkeel("check", name, "--json")).out).ownFaults;
-    expect(await check()).toMatchObject([{ kind: "history-damaged", subject: "past.sqlite" }]);
+    expect(await check()).toMatchObject([{ kind: "history-damaged", subject: "history.sqlite" }]);
     await fixture.evenkeel("list", "--damage-seen");
     expect(await check()).toEqual([]);
     expect((await fixture.evenkeel("report", name, "--out", join(fixture.work, "r.md"))).code).toBe(0);
@@ -302,7 +303,7 @@ it("reports a modified audit log, a lasting failure and a failing channel to the
   });
   expect(Object.fromEntries(active.map(({ subject, channels: names }) => [subject, names]))).toEqual({
     "by-itself.log": ["ops", "pager", "chat"],
-    "past.sqlite": ["ops", "chat"],
+    "history.sqlite": ["ops", "chat"],
     chat: ["ops"],
   });
   expect(formatPrometheusMetrics([], [], 0, notices.map(describeOwnFault))).toContain(

@@ -8,8 +8,6 @@ import {
   parseRedisConfigScan,
 } from "../../../main/engine/shared/redis-server/config-file";
 import { reconstructRedisStartOptions } from "../../../main/engine/shared/redis-server/launch-options";
-import { migrateLegacyStartCommand } from "../../../main/engine/shared/redis-server/settings";
-import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
 import { ValueUnavailableError } from "../../../main/probe/probe";
 
 function readConfig(files) {
@@ -69,13 +67,5 @@ describe("the start command of a manually started server", () => {
 
   it("is refused if the password came from an option", () => {
     expect(reconstruct({}, {}, true)).toEqual({ missing: ["requirepass"] });
-  });
-
-  it("starts in the data directory if an earlier release stored /", () => {
-    const settings = { control: 'plain:["/opt/redis-server","/srv/7001/redis.conf"] /', dataDirectory: "/srv/7001" };
-    const repaired = migrateLegacyStartCommand({ member: "a", node: "a", settings } as Parameters<
-      typeof migrateLegacyStartCommand
-    >[0]);
-    expect(parseServiceControl(repaired.settings.control)).toMatchObject({ workingDirectory: "/srv/7001" });
   });
 });

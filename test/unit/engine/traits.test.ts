@@ -14,15 +14,13 @@ import { assessCase } from "../../../tools/record/evaluate-case";
 const assess = (id, name) => findEngineById(id).open((engine) => assessCase(engine, name));
 
 /** Returns the value as a released version stored it. */
-const withoutTraits = (value) =>
-  JSON.parse(JSON.stringify(value, (key, part) => (key === "traits" || key === "roleTraits" ? undefined : part)));
-
 describe("outside an engine's folder", () => {
   const ids = [hostMonitoringEngine, ...engines].map(({ id }) => id);
   const redis = ids.filter((id) => id.startsWith("redis-"));
   /** The paths that may name engines, and which. */
   const exceptions = {
-    "contract/logic/stored-names.ts": ids,
+    "main/migrations/format-4/stored-names.ts": ids,
+    "main/migrations/format-4/settings.ts": ids,
     "contract/model/host-codes.ts": ["linux"],
     // Paths in container images.
     "main/engine/shared/start/next-start/known-programs.ts": ids,
@@ -116,10 +114,9 @@ it.each([
   ["redis-replication", "failover", "switchover"],
 ])("in %s, `failover` runs %s and `switchover` runs %s", (id, ...expected) => {
   const { recoveries } = assess(id, "healthy");
-  for (const offers of [recoveries, withoutTraits(recoveries)])
-    expect(
-      ["failover", "switchover"].map((command) => findFailoverOrSwitchover(offers, command)?.action.split("/")[1]),
-    ).toEqual(expected);
+  expect(
+    ["failover", "switchover"].map((command) => findFailoverOrSwitchover(recoveries, command)?.action.split("/")[1]),
+  ).toEqual(expected);
 });
 
 it("names the rivals in a Spark split brain, and ticks neither side", () => {

@@ -6,6 +6,7 @@ import { expect, it, vi } from "vitest";
 import { createBaselineKeeper, selectReference } from "../../../main/investigate/examine/baselines";
 import { assessAltered } from "../../support/altered";
 import { createFakeClock } from "../../support/fake-clock";
+import { openStateIn } from "../../support/stores";
 
 const values = { mount: {}, limit: {}, listener: {}, name: {}, package: {} };
 const empty = { pid: 7, paths: {}, certificates: {}, values, rules: {}, clockOffsetMs: 0 };
@@ -26,8 +27,7 @@ it("takes new fingerprints after a stop or a change of leader, and expects the l
     clock,
     take,
     failed,
-    getDataPath: (name) => join(directory, name),
-    corruptionHandling: { nowMs: clock.nowMs, noted: failed },
+    state: openStateIn(directory, failed),
     findCluster: () => ({}),
   });
   const healthy = { ...assessAltered("redis-replication", "healthy", (raw) => raw), cycle: 2 };

@@ -1,22 +1,22 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { openLastLeaderStore } from "../../../main/leaders/store";
+import { openStateIn } from "../../support/stores";
 
 /** Returns a function that opens the store as another process would, after the cluster "a" has been seen ready. */
-async function shareStore() {
+function shareStore() {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-leaders-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const open = () =>
-    openLastLeaderStore({
-      path: join(directory, "leaders.json"),
-      corruptionHandling: { nowMs: () => 0, noted: () => {} },
-      listClusterIds: () => ["a", "b"],
-    });
+  const open = () => {
+    const state = openStateIn(directory);
+    return { ...openLastLeaderStore(state), close: state.close };
+  };
   const first = open();
   first.note(poll("a", 0));
-  await first.close();
+  first.close();
   return open;
 }
 
@@ -25,25 +25,26 @@ function poll(clusterId: string, lossBytes: number, takenAt = 1) {
   return { clusterId, takenAt, members, ifGone: [{ member: "db-1", lossBytes }] };
 }
 
-it("keeps a readiness withdrawn when another process saves another cluster", async () => {
-  const open = await shareStore();
+it("keeps a readiness withdrawn when another process saves another cluster", () => {
+  const open = shareStore();
   const [watch, other] = [open(), open()];
   watch.note(poll("a", 2 ** 34));
   watch.note(poll("a", 2 ** 34));
-  await watch.close();
+  watch.close();
   other.note(poll("b", 0));
-  await other.close();
+  other.close();
   expect([open().findReadiness("a"), other.findReadiness("a")]).toEqual([null, null]);
   expect(open().findReadiness("b")).toMatchObject({ member: "db-1" });
 });
 
 it("saves a dropped readiness, which an earlier renewal in another process does not bring back", async () => {
-  const open = await shareStore();
+  const open = shareStore();
   const [watch, command] = [open(), open()];
   watch.note(poll("a", 0, 2));
   command.dropReadiness("a");
-  await command.close();
+  command.close();
+  await setImmediate();
   expect(watch.findReadiness("a")).toBeNull();
-  await watch.close();
+  watch.close();
   expect(open().findReadiness("a")).toBeNull();
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { activityReportSchema, activityRequestSchema } from "../../../contract/model/activity-report";
 import { commonMessages } from "../../../main/common-messages";
-import { copyIncidentActivity, forgetIncidentActivity, readIncidentActivity } from "../../../main/incidents/activity";
+import { copyIncidentActivity, readIncidentActivity } from "../../../main/incidents/activity";
 import { formatIncidentMarkdown } from "../../../main/incidents/export";
 import { renderIncidentHtml } from "../../../main/incidents/html";
 import { buildActivityDocument } from "../../../main/load/activity-document";
@@ -13,6 +13,8 @@ import { createReportFormatter } from "../../../main/report/formatter";
 import { createActivityStore } from "../../../main/store/activity";
 import { listGaps, selectSteps } from "../../../renderer/views/activity/chart-model";
 import { buildExampleMinute } from "../../../tools/gallery/example-activity";
+import { openHistoryStore } from "../../support/stores";
+import { createIncidentActivityStore } from "../../../main/store/incident-activity";
 import "../../../tools/setup/all-engines";
 
 const at = (minute: number) => Date.UTC(2026, 3, 12, 14, minute);
@@ -35,7 +37,11 @@ function buildMinutes(letters: string, change = {}) {
 function record(minutesByMember: object, nowMinute: number) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-activity-"));
   const clock = { nowMs: () => at(nowMinute) };
-  const activity = createActivityStore({ ...clock, path: join(directory, "activity.sqlite"), maxBytes: 2 ** 26 });
+  const activity = openHistoryStore(createActivityStore, {
+    ...clock,
+    path: join(directory, "history.sqlite"),
+    maxBytes: 2 ** 26,
+  });
   onTestFinished(() => activity.close().then(() => rmSync(directory, { recursive: true })));
   for (const [member, minutes] of Object.entries(minutesByMember)) {
     const source = { member, node: member, role: null, unit: "transaction", cpuCount: 2, notes: [] };
@@ -46,8 +52,10 @@ function record(minutesByMember: object, nowMinute: number) {
     clock,
     past: { read: (_id, fromMs, untilMs) => Promise.resolve({ fromMs, untilMs, episodes: [] }) },
     runner: { runs: () => [] },
-    getDataPath: (file: string) => join(directory, file),
-    corruptionHandling: { ...clock, noted: () => expect.unreachable() },
+    incidentActivity: openHistoryStore(createIncidentActivityStore, {
+      ...clock,
+      path: join(directory, "history.sqlite"),
+    }),
   };
   const read = async (request = {}) => {
     const report = activityReportSchema.parse(
@@ -160,7 +168,7 @@ describe("an incident's copy", () => {
     await deps.activity.forget("c");
     expect(live.state).toBe("suffered");
     expect(await readIncidentActivity(deps, incident)).toEqual(live);
-    forgetIncidentActivity(deps, "c");
+    await deps.incidentActivity.forget("c");
     expect(await readIncidentActivity(deps, incident)).toBeNull();
   });
 

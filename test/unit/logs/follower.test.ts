@@ -14,6 +14,7 @@ import { buildMemberConfig } from "../../../main/monitor/gather";
 import { createLogMemoryStore } from "../../../main/store/log-memory";
 import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { parseLog } from "../../support/inquiry";
+import { openHistoryStore } from "../../support/stores";
 import "../../../tools/setup/all-engines";
 
 const engine = findEngineById("postgresql");
@@ -51,8 +52,8 @@ function createSite() {
     clockOffsetMs: () => 0,
     nowMs,
   };
-  const storePath = join(directory, "logs.sqlite");
-  const store = createLogMemoryStore({ path: storePath, nowMs, maxBytes: 2 ** 26 });
+  const storePath = join(directory, "history.sqlite");
+  const store = openHistoryStore(createLogMemoryStore, { path: storePath, nowMs, maxBytes: 2 ** 26 });
   const createFollower = (isWatching = true) =>
     createLogFollower({
       ...{ isWatching, nowMs, monotonicMs: nowMs, load: store.list, save: store.save },

@@ -14,6 +14,7 @@ import {
 } from "../../../main/engine/shared/postgresql-server/activity/logged-errors";
 import { followActivity } from "../../../main/monitor/activity/follow";
 import { createActivityStore } from "../../../main/store/activity";
+import { openHistoryStore } from "../../support/stores";
 
 const dayMs = 86_400_000;
 const running = (client, count, more = {}) => ({
@@ -29,8 +30,8 @@ const slow = { rate: 40, timeMs: 200, active: [running("shop", 8)] };
 function simulate(traits = {}) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-activity-"));
   let nowMs = 100 * dayMs;
-  const store = createActivityStore({
-    path: join(directory, "activity.sqlite"),
+  const store = openHistoryStore(createActivityStore, {
+    path: join(directory, "history.sqlite"),
     nowMs: () => nowMs,
     maxBytes: 1 << 26,
   });

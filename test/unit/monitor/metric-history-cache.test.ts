@@ -6,6 +6,7 @@ import { createMetricHistoryCache } from "../../../main/monitor/metric-history-c
 import { createMetricHistoryStore } from "../../../main/store/metrics";
 import { createFakeClock } from "../../support/fake-clock";
 import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "../store/sample-assessments";
+import { openHistoryStore } from "../../support/stores";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
@@ -13,7 +14,7 @@ it("computes the current baseline from a cluster's stored history, and reloads i
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
   const clock = createFakeClock();
   const began = clock.nowMs();
-  const history = createMetricHistoryStore({
+  const history = openHistoryStore(createMetricHistoryStore, {
     path: join(directory, "history.sqlite"),
     nowMs: () => clock.nowMs(),
     maxBytes: 2 ** 26,

@@ -1,4 +1,5 @@
 import { createFakeClock } from "../../support/fake-clock";
+import { createRecord } from "../../../main/operation/record";
 
 /** An execution whose runner records its calls. Each approval ends as the next of `results`. */
 export function createExecution(results = [], change = {}) {
@@ -13,8 +14,12 @@ export function createExecution(results = [], change = {}) {
   const core = new AbortController();
   const refresh = (clusterId) => void calls.push(`refresh ${clusterId}`);
   const deps = { clock, runner, refresh, pause: clock.pause, closing: core.signal };
-  const progress = { state: "running", waitsFor: [], problems: [] };
-  const write = () => Promise.resolve(void calls.push(`write ${progress.state}`));
+  const record = {
+    ...createRecord({ operationId: "own", clusterIds: ["c"], operator: "", reason: "", approvedAt: 0 }),
+    expiresAt: Infinity,
+    ...change.record,
+  };
+  const write = () => Promise.resolve(void calls.push(`write ${record.state}`));
   const close = () => core.abort(new Error("closed"));
-  return { deps, calls, progress, write, close, operationId: "own", clusterIds: ["c"], expiresAt: Infinity, ...change };
+  return { deps, calls, write, close, clusterIds: ["c"], ...change, record };
 }

@@ -2,44 +2,75 @@ import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, expect, it, vi } from "vitest";
 import { createOperationController } from "../../../main/operation/controller";
 import { createExecution } from "./builders";
+import { createMemoryState } from "../../support/stores";
+import { operationRecordSchema } from "../../../main/operation/record";
+import { isActive } from "../../../contract/logic/operation";
 
 afterEach(() => vi.restoreAllMocks());
 
-it.each([
-  ["continue", { state: "paused", actions: ["continue"] }, "continue"],
-  ["abandon", { state: "paused", actions: ["abandon"] }, "abandon"],
-  ["pause", { state: "running", actions: ["pause"] }, "pause"],
-  ["continue", { state: "done", actions: [] }, "operation/cannot-continue"],
-  ["abandon", { state: "running", actions: ["pause"] }, "operation/in-progress"],
-  ["pause", { state: "done", actions: [] }, "operation/cannot-pause"],
-  ["pause", { state: "running", actions: [] }, "recovery/nothing-to-stop"],
-  ["pause", { operationId: "other", actions: ["pause"] }, "operation/unknown"],
-])("a request to %s the operation %j leads to %s", async (action, operation, outcome) => {
-  const controller = createOperationController({});
-  const outcomes = [];
-  const actions = ["continue", "abandon", "pause"].map((name) => [name, () => outcomes.push(name)]);
-  controller.register({ list: () => [{ operationId: "2", state: "pausing", actions: [] }] });
-  controller.register({ list: () => [{ operationId: "1", ...operation }], ...Object.fromEntries(actions) });
-  await controller.requests[`operation:${action}`]({ operationId: "1" }).catch(({ sentence }) =>
-    outcomes.push(sentence.code),
-  );
-  expect(outcomes).toEqual([outcome]);
-});
+const outline = { title: { code: "a", facts: {} }, parts: [], debts: [], isComplete: false, canContinue: true };
 
-function control(operation) {
-  const controller = createOperationController({});
-  controller.register({ list: () => [{ operationId: "2" }, { operationId: "1", ...operation }] });
-  return (action) => controller.requests[`operation:${action}`]({ operationId: "1" });
+/** A controller with two kinds, of which the second has the operation "own" in this state. */
+async function control(state, kindChange = {}) {
+  const { deps, record } = createExecution();
+  const controller = createOperationController({
+    ...deps,
+    state: createMemoryState(),
+    findCluster: () => ({ name: "c" }),
+    findAssessment: () => null,
+  });
+  const outcomes = [];
+  const note = (name) => () => Promise.resolve(outcomes.push(name));
+  const kind = { schema: operationRecordSchema, outline: () => outline };
+  controller.register({ ...kind, name: "rebuild" });
+  const ledger = controller.register({
+    ...kind,
+    name: "patch",
+    resume: note("continue"),
+    putBack: note("abandon"),
+    ...kindChange,
+  });
+  const execution = ledger.createExecution({ ...record, state, expiresAt: 1 });
+  await (isActive({ state }) ? controller.launch(execution, () => new Promise(() => {})) : execution.write());
+  const ask = async (action, operationId = "own") => {
+    await controller.requests[`operation:${action}`]({ operationId }).catch(({ sentence }) =>
+      outcomes.push(sentence.code),
+    );
+    return outcomes;
+  };
+  return { controller, ledger, execution, ask };
 }
 
-it("accepts a second request to pause", async () => {
-  await expect(control({ state: "pausing", actions: [] })("pause")).resolves.toBeUndefined();
+it.each([
+  ["continue", "paused", ["continue"]],
+  ["abandon", "paused", ["abandon"]],
+  ["continue", "done", ["operation/cannot-continue"]],
+  ["abandon", "running", ["operation/in-progress"]],
+  ["pause", "done", ["operation/cannot-pause"]],
+  ["pause", "pausing", []],
+])("a request to %s an operation that is %s leads to %j", async (action, state, outcomes) => {
+  expect(await (await control(state)).ask(action)).toEqual(outcomes);
+});
+
+it("refuses an unknown operation", async () => {
+  expect(await (await control("running")).ask("pause", "other")).toEqual(["operation/unknown"]);
 });
 
 it("refuses to continue an operation whose rest needs a plan of its own", async () => {
-  await expect(control({ state: "paused", actions: ["continue"] })("continue")).rejects.toMatchObject({
-    sentence: { code: "operation/cannot-continue" },
+  expect(await (await control("paused", { resume: undefined })).ask("continue")).toEqual(["operation/cannot-continue"]);
+});
+
+it("keeps the newest 30 ended operations, and all that have work or debts left", async () => {
+  const debts = [{ kind: "setting", clusterId: "c", member: "a" }];
+  const { ledger, execution } = await control("paused", {
+    outline: ({ approvedAt }) => ({ ...outline, debts: approvedAt === 1 ? debts : [] }),
   });
+  for (let approvedAt = 1; approvedAt <= 32; approvedAt += 1)
+    await ledger
+      .createExecution({ ...execution.record, operationId: `${approvedAt}`, approvedAt, state: "done" })
+      .write();
+  await ledger.replaceEarlier({ clusterIds: [] });
+  expect(ledger.list().map(({ approvedAt }) => approvedAt)).toEqual([...Array(33).keys()].toSpliced(2, 1));
 });
 
 it("pauses an operation that it executes once: it stops the run and saves the state", async () => {
@@ -73,15 +104,6 @@ it.each([
     expect(log).toHaveBeenCalledTimes(count);
   },
 );
-
-it("stores the settled debts of every kind that has any", async () => {
-  const controller = createOperationController({});
-  const saved = [];
-  for (const kind of [{ saveSettled: () => saved.push("a") }, {}, { saveSettled: () => saved.push("b") }])
-    controller.register(kind);
-  await controller.saveSettled();
-  expect(saved).toEqual(["a", "b"]);
-});
 
 it("refuses a second operation only on the same cluster, and only of the given kind", async () => {
   const execution = createExecution([], { kind: "patch" });

@@ -15,9 +15,9 @@ function wait(execution, findObstacle) {
 
 it("shows the present reason of a wait beside those of other waits, and takes it back", async () => {
   const execution = createExecution();
-  execution.progress.waitsFor = [note("other")];
+  execution.record.waitsFor = [note("other")];
   const [obstacles, shown] = [[down, behind, null], []];
-  const look = () => shown.push(execution.progress.waitsFor.map(({ message }) => message.code));
+  const look = () => shown.push(execution.record.waitsFor.map(({ message }) => message.code));
   await wait(execution, () => (look(), obstacles.shift()));
   look();
   expect(shown).toEqual([["other"], ["other", "down"], ["other", "behind"], ["other"]]);
@@ -58,7 +58,7 @@ it("records each failure once, and lets the caller clean up", async () => {
     false,
     false,
   ]);
-  expect(execution.progress.problems).toEqual(down.notes);
+  expect(execution.record.problems).toEqual(down.notes);
 });
 
 it("neither works, saves nor records a failure once the core has closed", async () => {
@@ -67,5 +67,5 @@ it("neither works, saves nor records a failure once the core has closed", async 
   expect(() => throwIfHalted(execution, "back")).toThrow("closed");
   await expect(save(execution)).rejects.toThrow("closed");
   await expect(attempt(execution, () => Promise.reject(new Halt(down.notes)))).rejects.toThrow("closed");
-  expect([execution.calls, execution.progress.problems]).toEqual([[], []]);
+  expect([execution.calls, execution.record.problems]).toEqual([[], []]);
 });

@@ -1,7 +1,10 @@
 // How the journal's runs are shown as a rolling restart.
+import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { createRollingKind } from "../../../main/operation/rolling";
-import { listOwed } from "../../../main/operation/run-debts";
+import { followRollingRestarts } from "../../../main/operation/rolling";
+import { createMemoryState } from "../../support/stores";
+import { createFakeClock } from "../../support/fake-clock";
+import { createOperationController } from "../../../main/operation/controller";
 
 const step = (turnOf, state, change = {}) => ({
   state,
@@ -14,19 +17,36 @@ const verdict = { code: "failed", facts: {} };
 const buildRun = (change = {}) => ({
   ...{ runId: "1", operationId: "op", clusterId: "c", clusterName: "c", action: "fake/rolling-restart" },
   ...{ state: "failed", verdict, approvedAt: 10, endedAt: 20, needsAcknowledgement: false, acknowledgement: null },
-  ...{ acts: [], rolling: { leftOut: [] }, steps: [step("a", "kept"), step("b", "broken")] },
+  ...{
+    operator: "ann",
+    reason: "",
+    acts: [],
+    rolling: { leftOut: [] },
+    steps: [step("a", "kept"), step("b", "broken")],
+  },
   ...change,
 });
 
-function open(...runs) {
+/** Tells of each run as the runner does: when it begins, and when it has ended. */
+async function open(...runs) {
   const calls = [];
   const runner = {
     listStoredRuns: () => runs,
     findWait: () => null,
     acknowledge: (runId) => calls.push(`acknowledge ${runId}`),
-    amend: (runId, change) => calls.push(`${Object.keys(change).join()} ${runId}`),
   };
-  return { ...createRollingKind({ runner, findAssessment: () => null }), calls };
+  const operations = createOperationController({
+    ...{ runner, clock: createFakeClock(), closing: new AbortController().signal, state: createMemoryState() },
+    ...{ findAssessment: () => null, findCluster: () => ({ name: "c" }) },
+  });
+  const noteRun = followRollingRestarts(operations);
+  for (const run of runs) {
+    if (run.state !== "refused") noteRun({ ...run, state: "running", endedAt: null });
+    noteRun(run);
+    await turn();
+  }
+  const abandon = (operationId) => operations.requests["operation:abandon"]({ operationId });
+  return { listed: await operations.requests["operation:list"](), abandon, calls };
 }
 
 const pauseAllocation = step("a", "kept", {
@@ -34,8 +54,8 @@ const pauseAllocation = step("a", "kept", {
   undo: { kind: "by", shown: "reset", postconditions: [] },
 });
 
-it("leaves out other recoveries, and a run that was refused", () => {
-  expect(open(buildRun({ rolling: undefined }), buildRun({ state: "refused" })).list()).toEqual([]);
+it("leaves out other recoveries, and a run that was refused", async () => {
+  expect((await open(buildRun({ rolling: undefined }), buildRun({ state: "refused" }))).listed).toEqual([]);
 });
 
 it.each([
@@ -54,7 +74,7 @@ it.each([
     { state: "running", endedAt: null },
     { problems: [], parts: [{ stage: "done" }, { state: { code: "restart" } }] },
   ],
-  ["checks its result", { state: "verifying", endedAt: null }, { state: "running", actions: [] }],
+  ["checks its result", { state: "verifying", endedAt: null }, { state: "running" }],
   ["is in doubt", { state: "in-doubt" }, { state: "stopped", actions: ["abandon"] }],
   [
     "has failed on its first server",
@@ -72,14 +92,8 @@ it.each([
     { steps: [pauseAllocation, step("a", "broken")] },
     { state: "stopped", actions: ["abandon"] },
   ],
-  ["was acknowledged in an earlier release", { operationId: undefined }, { operationId: "1", state: "abandoned" }],
-  [
-    "was not acknowledged in an earlier release",
-    { operationId: undefined, needsAcknowledgement: true },
-    { state: "stopped" },
-  ],
-])("shows a rolling restart that %s", (_, change, expected) => {
-  expect(open(buildRun(change)).list()).toMatchObject([expected]);
+])("shows a rolling restart that %s", async (_, change, expected) => {
+  expect((await open(buildRun(change))).listed).toMatchObject([expected]);
 });
 
 it.each([
@@ -87,30 +101,19 @@ it.each([
   ["that run has failed to", { steps: [step("a", "broken", { shown: "reset" })] }, 1],
   ["an earlier run has reset it", { approvedAt: 5 }, 1],
   ["it was reset on another cluster", { clusterId: "d" }, 1],
-])("whether a setting is owed if %s", (_, change, count) => {
+])("whether a setting is owed if %s", async (_, change, count) => {
   const other = buildRun({
     rolling: undefined,
     approvedAt: 30,
     steps: [step("a", "kept", { shown: "reset" })],
     ...change,
   });
-  const [{ owes }] = open(buildRun({ steps: [pauseAllocation, step("a", "broken")] }), other).list();
+  const [{ owes }] = (await open(buildRun({ steps: [pauseAllocation, step("a", "broken")] }), other)).listed;
   expect(owes.map(({ message }) => message.code)).toEqual(Array(count).fill("operation/owes.setting"));
 });
 
-it.each([
-  [{}, 1],
-  [{ isRepaid: true }, 0],
-  [{ isAbandoned: true }, 0],
-])("a run that is marked with %j has %d debts", (mark, count) => {
-  const deps = { runner: { listStoredRuns: () => [] }, findAssessment: () => null };
-  expect(listOwed(deps, { run: buildRun(mark), debts: [{ kind: "server", member: "b" }], sinceMs: 0 })).toHaveLength(
-    count,
-  );
-});
-
-it("acknowledges the runs that still need it when it is abandoned", () => {
-  const kind = open(buildRun(), buildRun({ runId: "2", needsAcknowledgement: true }));
-  kind.abandon("op");
-  expect(kind.calls).toEqual(["isAbandoned 1", "acknowledge 2", "isAbandoned 2"]);
+it("acknowledges the runs that still need it when it is abandoned", async () => {
+  const { abandon, calls } = await open(buildRun(), buildRun({ runId: "2", needsAcknowledgement: true }));
+  await abandon("op");
+  expect(calls).toEqual(["acknowledge 2"]);
 });

@@ -1,7 +1,8 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
-import { createRollingKind } from "../../../main/operation/rolling";
+import { followRollingRestarts } from "../../../main/operation/rolling";
 import { buildStep, buildTurn, cluster, createModel } from "../patch/model";
+import { buildCommandStep } from "../../../main/patch/command-steps";
 
 function compose(action, steps) {
   return { action, baseEffect: "interruption", plan: () => ({ steps, warnings: [], assumptions: [], goal: [] }) };
@@ -13,25 +14,31 @@ const planStart = (model, member) =>
 const approve = (model, { plan }, parent) =>
   model.runner.approve(plan.planId, plan.fingerprint, plan.confirmation.text ?? "", "", parent);
 
-const openKind = ({ runner, assess }) => createRollingKind({ runner, findAssessment: assess });
+function openKind(model) {
+  const { operations } = model;
+  model.noteRun = followRollingRestarts(operations);
+  const ask = (name) => (operationId) => operations.requests[`operation:${name}`]({ operationId });
+  const list = () => turn().then(ask("list"));
+  return { list, pause: ask("pause"), abandon: ask("abandon"), saveSettled: operations.saveSettled };
+}
 
-/** Starts a rolling restart, and crashes the leader while the command runs on c. */
+const planRestart = (model) => model.runner.plan(cluster, rollingRestart, "all");
+
+/** Starts a run that has stopped c and waits for a command there, and crashes the leader. */
 async function crashDuringCommand() {
   const model = createModel();
   let finishCommand;
   model.onSend = (text) => text === "command c" && new Promise((resolve) => (finishCommand = resolve));
-  const { runId } = await approve(model, await model.runner.plan(cluster, rollingRestart, "all", "update\nreboot"));
+  const [stop, start] = buildTurn("c");
+  const steps = [stop, buildCommandStep(stop, "update"), start];
+  const { runId } = await approve(model, await model.runner.plan(cluster, compose(rollingRestart, steps), "all"));
   await vi.waitFor(() => expect(model.sent).toEqual(["stop c", "command c"]));
   model.world.stopped = ["c", "a"];
-  const [findRun, findOperation] = [
-    () => model.runner.runs("fake").find((run) => run.runId === runId),
-    () => openKind(model).list()[0],
-  ];
-  return { model, findRun, findOperation, finishCommand };
+  return { model, findRun: () => model.runner.runs("fake").find((run) => run.runId === runId), finishCommand };
 }
 
-it("gives way to a recovery of another server, leaves the command to finish and owes its server", async () => {
-  const { model, findRun, findOperation, finishCommand } = await crashDuringCommand();
+it("a run gives way to a recovery of another server, and leaves its command to finish", async () => {
+  const { model, findRun, finishCommand } = await crashDuringCommand();
   const response = await planStart(model, "a");
   expect(response.plan.warnings).toMatchObject([{ code: "recovery/warning.overtakes", facts: { node: "c" } }]);
   expect(await model.runner.ended((await approve(model, response)).runId)).toMatchObject({ state: "done" });
@@ -40,9 +47,6 @@ it("gives way to a recovery of another server, leaves the command to finish and 
   finishCommand();
   await vi.waitFor(() => expect(findRun().state).toBe("stopped"));
   expect(model.sent).toEqual(["stop c", "command c", "start a"]);
-  expect(findOperation()).toMatchObject({ state: "stopped", owes: [{ message: { facts: { member: "c" } } }] });
-  await model.runner.ended((await approve(model, await planStart(model, "c"))).runId);
-  expect(findOperation().owes).toEqual([]);
 });
 
 it.each([
@@ -59,63 +63,64 @@ it.each([
 
 it("finishes the present server and stops no other once its approval has expired", async () => {
   const model = createModel();
-  model.onSend = (text) => void (text === "command c" && model.clock.pass(13 * 3_600_000));
-  const { runId } = await approve(model, await model.runner.plan(cluster, rollingRestart, "all", "update"));
+  model.onSend = (text) => void (text === "start c" && model.clock.pass(13 * 3_600_000));
+  const { runId } = await approve(model, await planRestart(model));
   expect(await model.runner.ended(runId)).toMatchObject({ state: "stopped", verdict: { code: "operation/expired" } });
-  expect(model.sent).toEqual(["stop c", "command c", "start c"]);
+  expect(model.sent).toEqual(["stop c", "start c"]);
 });
 
 describe("a rolling restart that stops early", () => {
   /** Restarts c, and then fails on b. */
   async function failAt(failing) {
     const model = createModel();
+    const kind = openKind(model);
     model.onSend = (text) => (text === failing ? "fail" : undefined);
-    const { runId } = await approve(model, await model.runner.plan(cluster, rollingRestart, "all", "update"));
+    const { runId } = await approve(model, await planRestart(model));
     const run = await model.runner.ended(runId);
     model.onSend = () => undefined;
     model.runner.acknowledge(runId, "");
     model.clock.pass(1_000);
-    return { model, run, kind: openKind(model) };
+    return { model, run, kind };
   }
 
   it("is continued as the same operation", async () => {
-    const { model, run, kind } = await failAt("command b");
+    const { model, run, kind } = await failAt("stop b");
     const { operationId, approvedAt } = run;
-    expect(kind.list()).toMatchObject([{ operationId, state: "stopped", actions: ["continue", "abandon"] }]);
+    expect(await kind.list()).toMatchObject([{ operationId, state: "stopped", actions: ["continue", "abandon"] }]);
 
     const rest = await approve(model, await model.runner.planRest(run.runId));
     expect(await model.runner.ended(rest.runId)).toMatchObject({ operationId, state: "done" });
     const parts = ["c", "b"].map((name) => ({ name, stage: "done" }));
-    expect(kind.list()).toMatchObject([{ operationId, approvedAt, state: "done", parts, actions: [] }]);
+    expect(await kind.list()).toMatchObject([{ operationId, approvedAt, state: "done", parts, actions: [] }]);
   });
 
   it("owes its server after an acknowledgement and a new plan, until it is abandoned", async () => {
     const { model, run, kind } = await failAt("start b");
     const owes = [{ message: { code: "operation/owes.server", facts: { member: "b" } } }];
-    expect(kind.list()).toMatchObject([{ state: "stopped", owes }]);
+    expect(await kind.list()).toMatchObject([{ state: "stopped", owes }]);
 
     const onlyC = compose(rollingRestart, buildTurn("c"));
     await model.runner.ended((await approve(model, await model.runner.plan(cluster, onlyC, "all"))).runId);
-    expect(kind.list()).toMatchObject([{ state: "replaced", owes, actions: ["abandon"] }, { state: "done" }]);
+    expect(await kind.list()).toMatchObject([{ state: "replaced", owes, actions: ["abandon"] }, { state: "done" }]);
 
-    kind.abandon(run.operationId);
-    expect(kind.list()).toMatchObject([{ state: "done" }]);
+    await kind.abandon(run.operationId);
+    expect(await kind.list()).toMatchObject([{ state: "abandoned", owes: [] }, { state: "done" }]);
   });
 
   it("owes nothing while it runs, and can be paused and continued", async () => {
     const model = createModel();
     const kind = openKind(model);
     const seen = [];
-    model.onSend = (text) => {
-      if (text !== "command c") return;
-      seen.push(...kind.list());
-      kind.saveSettled();
-      kind.pause(seen[0].operationId);
-      seen.push(...kind.list());
+    model.onSend = async (text) => {
+      if (text !== "start c") return;
+      seen.push(...(await kind.list()));
+      await kind.saveSettled();
+      await kind.pause(seen[0].operationId);
+      seen.push(...(await kind.list()));
     };
-    const { runId } = await approve(model, await model.runner.plan(cluster, rollingRestart, "all", "update"));
+    const { runId } = await approve(model, await planRestart(model));
     await model.runner.ended(runId);
-    expect([...seen, ...kind.list()]).toMatchObject([
+    expect([...seen, ...(await kind.list())]).toMatchObject([
       { state: "running", owes: [], actions: ["pause"], parts: [{ stage: "begun" }, { stage: "waiting" }] },
       { state: "pausing", actions: [] },
       {
@@ -133,27 +138,25 @@ describe("a rolling restart that stops early", () => {
     model.onSend = (text) => {
       if (text !== "start b") return undefined;
       model.world.stopped = [];
-      kind.saveSettled();
+      void kind.saveSettled();
       model.world.stopped = ["b"];
       return "fail";
     };
-    await model.runner.ended(
-      (await approve(model, await model.runner.plan(cluster, rollingRestart, "all", "update"))).runId,
-    );
-    expect(kind.list()).toMatchObject([{ owes: [{ message: { facts: { member: "b" } } }] }]);
+    await model.runner.ended((await approve(model, await planRestart(model))).runId);
+    expect(await kind.list()).toMatchObject([{ owes: [{ message: { facts: { member: "b" } } }] }]);
   });
 
   it("offers nothing once it has been abandoned", async () => {
     const { run, kind } = await failAt("start b");
-    kind.abandon(run.operationId);
-    expect(kind.list()).toMatchObject([{ state: "abandoned", owes: [], actions: [] }]);
+    await kind.abandon(run.operationId);
+    expect(await kind.list()).toMatchObject([{ state: "abandoned", owes: [], actions: [] }]);
   });
 
   it("does not owe a server that has run since and failed again", async () => {
     const { model, kind } = await failAt("start b");
     model.world.stopped = [];
-    kind.saveSettled();
+    await kind.saveSettled();
     model.world.stopped = ["b"];
-    expect(kind.list()).toMatchObject([{ owes: [] }]);
+    expect(await kind.list()).toMatchObject([{ owes: [] }]);
   });
 });

@@ -95,7 +95,7 @@ it.each([
 
 it("approves nothing if it was paused while it planned", async () => {
   const execution = createExecution([done]);
-  const plan = () => ((execution.progress.state = "pausing"), Promise.resolve(planned));
+  const plan = () => ((execution.record.state = "pausing"), Promise.resolve(planned));
   await expect(runWhenReady(execution, { ...request, plan })).rejects.toMatchObject({ notes: [] });
   expect(execution.calls).toEqual([]);
 });
@@ -107,7 +107,7 @@ it.each([
   const execution = createExecution([{ ...done, runId: "1", operationId: "own", endedAt: null }], {
     stopsRunOnPause: true,
   });
-  execution.deps.runner.approve = () => ((execution.progress.state = state), Promise.resolve({}));
+  execution.deps.runner.approve = () => ((execution.record.state = state), Promise.resolve({}));
   await runWhenReady(execution, planAtOnce);
   expect(execution.calls).toEqual(calls);
 });

@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { setImmediate as turn } from "node:timers/promises";
+import { expect, it, vi } from "vitest";
 import { startPatching } from "../../../main/patch/start";
 import { createModel } from "./model";
 
@@ -19,23 +17,17 @@ vi.mock("../../../main/patch/retry-hosts", () => ({
 
 function openPatching() {
   const { deps, clock } = createModel();
-  const directory = mkdtempSync(join(tmpdir(), "evenkeel-patches-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
   const launched = [];
-  const executed = new Map();
+  let exit;
   const operations = {
     ...deps.operations,
-    findProgress: (patchId) => executed.get(patchId),
-    launch: ({ patch, write }) => {
-      launched.push(patch.reason);
-      executed.set(patch.patchId, patch);
-      return write();
+    launch: (execution) => {
+      launched.push(execution.patch.reason);
+      return deps.operations.launch(execution, () => new Promise((_, reject) => (exit = reject)));
     },
   };
-  const files = { getDataPath: (name) => join(directory, name), corruptionHandling: {} };
   const { requests, resumeInterrupted } = startPatching({
     ...deps,
-    ...files,
     operations,
     fleet: { syncInventory: () => undefined },
   });
@@ -43,7 +35,7 @@ function openPatching() {
   const plan = (nodes, includes = []) => requests["patch:plan"]({ nodes, includes, maxParallel: 1, ...work });
   const approve = ({ planId }, change = {}) =>
     requests["patch:approve"]({ planId, fingerprint: "f", typed: "b", reason: "night", ...change });
-  return { clock, launched, executed, requests, resumeInterrupted, plan, approve };
+  return { clock, launched, exit: () => exit(new Error("closed")), requests, resumeInterrupted, plan, approve };
 }
 
 it.each([
@@ -80,10 +72,11 @@ it.each([
 ])(
   "resumes an interrupted patch only within an hour: after %i minutes, it has been launched %i times",
   async (minutes, count) => {
-    const { plan, approve, clock, launched, executed, resumeInterrupted } = openPatching();
+    const { plan, approve, clock, launched, exit, resumeInterrupted } = openPatching();
     await approve(await plan(["b"]));
     await resumeInterrupted();
-    executed.clear();
+    exit();
+    await turn();
     clock.pass(minutes * 60_000);
     await resumeInterrupted();
     expect(launched).toHaveLength(count);

@@ -1,20 +1,17 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { defaultApprovalMs } from "../../../contract/logic/operation";
 import { buildPatch, buildTakeOut, checkWork, requireServersOn } from "../../../main/patch/build";
 import { inheritDebts, listDebts, replacePatch } from "../../../main/patch/debts";
 import { listFaults } from "../../../main/patch/gates";
 import { listDataRisks, listLastingHarms } from "../../../main/patch/harm";
 import { listLeaderships } from "../../../main/patch/leaderships";
-import { describeOperation } from "../../../main/patch/operation";
+import { describeOperation } from "../../../main/operation/record";
+import { outlinePatch } from "../../../main/patch/operation";
 import { listClustersOn } from "../../../main/patch/read";
 import { findUnapprovedHarm } from "../../../main/patch/runs";
 import { listOpenActions, listServers } from "../../../main/patch/servers";
 import { composeStart, listBootObstacles } from "../../../main/patch/start-servers";
 import { composeStop, restorationPart } from "../../../main/patch/stop-servers";
-import { openPatchStore } from "../../../main/patch/store";
 
 const say = (code, more = {}) => ({ code, facts: {}, ...more });
 const listCodes = (messages) => messages.map(({ code }) => code);
@@ -132,7 +129,8 @@ it.each([
 ])("the patch %j, owing: %s, is shown at %i ms as %s with %j", (change, isOwing, nowMs, state, actions) => {
   const hosts = ["waiting", "command", "done"].map((one) => ({ node: one, state: one }));
   const owes = isOwing ? [{ name: "c", message: say("owes") }] : [];
-  expect(describeOperation(createPatch({ ...change, hosts }), { clusterIds: ["c"], owes, nowMs })).toMatchObject({
+  const patch = createPatch({ ...change, hosts });
+  expect(describeOperation("patch", patch, outlinePatch(patch, nowMs), owes)).toMatchObject({
     ...{ state, actions, owes: state === "running" ? [] : owes },
     parts: [{ stage: "waiting" }, { stage: "begun" }, { stage: "done" }],
   });
@@ -176,21 +174,6 @@ describe("the debts of a patch", () => {
     const kept = { ...patch, work: { ...patch.work, returnsRoles: false } };
     expect([list(kept).at(-1), inheritDebts([kept], ["c"]).formerLeaders]).toEqual(["setting drained", []]);
   });
-});
-
-it("the store keeps the newest 30 ended patches, and all that have work or debts left", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "evenkeel-patches-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const store = openPatchStore({ getDataPath: (name) => join(directory, name), corruptionHandling: {} });
-  const changes = [
-    { state: "running" },
-    { state: "paused" },
-    { isOwing: true },
-    ...Array.from({ length: 31 }, () => ({})),
-  ];
-  const patches = changes.map((one, approvedAt) => createPatch({ state: "done", approvedAt, ...one }));
-  for (const patch of [...patches, patches[0]]) await store.save(patch);
-  expect(store.list().map(({ approvedAt }) => approvedAt)).toEqual([...patches.keys()].toSpliced(3, 1));
 });
 
 describe("what a patch reads from an engine", () => {

@@ -62,7 +62,8 @@ describe("a patch", () => {
 
   it.each(wholeNight)("leaves every server running if it is paused during “%s”", async (step) => {
     const model = createModel();
-    model.onSend = (text) => (text === step ? model.operations.pause("patch-0") : undefined);
+    model.onSend = (text) =>
+      text === step ? model.operations.requests["operation:pause"]({ operationId: "patch-0" }) : undefined;
     const { state } = await model.follow(model.approve());
     expect([state, model.world.stopped]).toEqual(["paused", []]);
     expect(model.listOwed("patch-0")).toEqual(model.world.leader === "a" ? [] : ["role a"]);
@@ -211,7 +212,7 @@ describe("a take-out", () => {
     expect([state, model.listOwed(patchId)]).toEqual(["out", ["server a", "role a"]]);
 
     model.world.stopped = [];
-    await model.controller.saveSettled();
+    await model.operations.saveSettled();
     expect(model.reopening.find(patchId)).toMatchObject({ state: "done", endedBy: "start" });
     expect(model.listOwed(patchId)).toEqual(["role a"]);
 

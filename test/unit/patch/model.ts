@@ -1,7 +1,7 @@
 // The real runner and patch on a model of three servers, with a fake clock. The test replaces the readings of hosts.
 import { setImmediate as turn } from "node:timers/promises";
 import { createMessage } from "../../../contract/i18n/message";
-import { isActive } from "../../../contract/logic/operation";
+import { isActive, defaultApprovalMs } from "../../../contract/logic/operation";
 import { describeReplicaOffset } from "../../../main/engine/api/data-position";
 import { defineEngine } from "../../../main/engine/api/engine";
 import { createMetricWithValue } from "../../../main/engine/shared/views/metric-values";
@@ -9,13 +9,13 @@ import { createOperationController } from "../../../main/operation/controller";
 import { createPatchController } from "../../../main/patch/controller";
 import { inheritDebts } from "../../../main/patch/debts";
 import { digestSetup } from "../../../main/patch/gates";
-import { createReopening } from "../../../main/patch/reopen";
 import { findHostScope } from "../../../main/recovery/host-scope";
 import { createRecoveryRunner } from "../../../main/recovery/runner";
 import { emptyEngineDefaults } from "../../support/empty-engine";
 import { createFakeClock } from "../../support/fake-clock";
 import { createFakeJournal } from "../../support/fake-journal";
 import { fakeLeases } from "../../support/fake-leases";
+import { createMemoryState } from "../../support/stores";
 
 export const names = ["a", "b", "c"];
 export const cluster = {
@@ -170,19 +170,21 @@ function createRunner(model) {
     desktop: "desktop",
     leases: fakeLeases,
     explainReadOnly: () => null,
-    serversOn: () => [],
     getCluster: (id) => findHostScope([cluster], id) ?? cluster,
     reachedAs: (_cluster, node) => Promise.resolve({ way: node, isOpen: true }),
-    announce: () => undefined,
+    announce: (run) => model.noteRun?.(run),
     pollEveryMs: 500,
     barred: null,
     isAlone: true,
   });
 }
 
-function buildPatch(clock, patchId, order, work) {
+function buildPatch(clock, operationId, order, work) {
   return {
-    patchId,
+    operationId,
+    clusterIds: ["fake"],
+    expiresAt: clock.nowMs() + defaultApprovalMs,
+    settled: [],
     state: "running",
     work: {
       command: "update",
@@ -229,6 +231,9 @@ export function createModel() {
     pause: model.pause,
     closing: new AbortController().signal,
     refresh: () => Promise.resolve(),
+    state: createMemoryState(),
+    findAssessment: () => assess(),
+    findCluster: () => (model.isRemoved ? null : cluster),
   };
   const operations = createOperationController(base);
   const assess = () => ({
@@ -253,7 +258,6 @@ export function createModel() {
     operator: "operator",
     log: { append: () => undefined },
     inventory: { read: () => [cluster] },
-    findCluster: () => (model.isRemoved ? null : cluster),
     getCluster: () => cluster,
     access: { retryNow: () => undefined },
     monitor: { refresh: base.refresh, latest: assess },
@@ -267,13 +271,11 @@ export function createModel() {
       end: (node) => Promise.resolve(model.windows.delete(node)),
     },
   };
-  const stored = new Map();
-  const store = {
-    list: () => [...stored.values()],
-    save: (patch) => Promise.resolve(void stored.set(patch.patchId, structuredClone(patch))),
-  };
-  const controller = createPatchController(deps, store);
-  const reopening = createReopening(deps, controller);
+  let ledger;
+  const register = (kind) => (ledger = operations.register(kind));
+  const controller = createPatchController({ ...deps, operations: { ...operations, register } });
+  const find = (patchId) => controller.list().find(({ operationId }) => operationId === patchId);
+  const reopening = { ...controller.reopening, find };
 
   /** Resolves to the report once the patch has come to rest. */
   async function follow(starting) {
@@ -285,7 +287,7 @@ export function createModel() {
   async function approve(order = ["b", "c", "a"], work = {}, change = {}) {
     clock.pass(1_000);
     const patch = {
-      ...buildPatch(clock, `patch-${stored.size}`, order, work),
+      ...buildPatch(clock, `patch-${controller.list().length}`, order, work),
       ...inheritDebts(controller.list(), ["fake"]),
       ...change,
     };
@@ -301,7 +303,7 @@ export function createModel() {
   }
 
   const listOwed = (patchId) =>
-    controller
+    ledger
       .listOwed(reopening.find(patchId))
       .map(({ message }) => `${message.code.split(".")[1]} ${message.facts.member}`);
   return Object.assign(model, {

@@ -16,7 +16,7 @@ it.each([
   const deps = {
     poll: () => Promise.resolve(polls.shift()),
     pause: () => Promise.resolve(),
-    platforms: { findStop: () => undefined },
+    plannedStops: { find: () => undefined },
     newId: () => "plan",
     nowMs: () => 0,
   };

@@ -23,7 +23,7 @@ const verdictsByEffect = {
 it.each(listRecordedClusterIds())("%s", (clusterId) => {
   const facts = buildCaseFacts(clusterId, nowMs);
   const { assessment } = facts;
-  const { losses, answers } = assessReadiness(facts).result;
+  const { losses, answers } = assessReadiness(facts);
   const spare = findLimitingTolerance(assessment.tolerances)?.tolerates ?? null;
   const ofHosts = losses.filter(({ domain }) => domain.kind === "host");
 

@@ -24,7 +24,7 @@ it("says that it knows nothing about a cluster that it cannot reach, once", asyn
 }, 120_000);
 
 it("keeps an acceptance until its end date, and records it", async () => {
-  const { evenkeel, editJson, readLog } = openFixture(release);
+  const { evenkeel, editRecord, readLog } = openFixture(release);
   const accept = (...words) => evenkeel("accept", "orders", ...words);
   const isAccepted = async () => {
     const [{ risks }] = JSON.parse((await evenkeel("readiness", "orders", "--last", "--json")).out).clusters;
@@ -43,7 +43,7 @@ it("keeps an acceptance until its end date, and records it", async () => {
     /accepted risk: host-loss-\w+","before":null,"after":"retired"/,
   );
   expect(await isAccepted()).toBe(true);
-  editJson("inventory.json", ([{ acceptedWarnings }]) => (acceptedWarnings.at(-1).untilMs -= 2 * 86_400_000));
+  editRecord("inventory", ([{ acceptedWarnings }]) => (acceptedWarnings.at(-1).untilMs -= 2 * 86_400_000));
   expect(await isAccepted()).toBe(false);
   await accept("host-loss", "--reason", "retired", "--for", "1d");
   await accept("--revoke", "host-loss");

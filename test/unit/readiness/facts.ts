@@ -15,7 +15,7 @@ export function say(message) {
 /** Assesses a recorded cluster, with the facts that `change` returns in place of the sound ones. */
 export function assess(clusterId: string, change = (_facts) => ({})) {
   const facts = buildCaseFacts(clusterId, nowMs);
-  return assessReadiness({ ...facts, ...change(facts) }).result;
+  return assessReadiness({ ...facts, ...change(facts) });
 }
 
 /** Returns one answer with its risks, as text. */

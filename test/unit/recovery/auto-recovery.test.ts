@@ -175,6 +175,7 @@ describe("an automatic recovery that the operator enabled", () => {
       findings: seen.findings.map((one) => ({ ...one, firstSeenAt: crashedAt })),
       members: seen.members.map((one) => ({
         ...one,
+        roleTraits: level === null ? [] : ["stopped"],
         role: {
           state: "known",
           value: `fake/role.${level === null ? "serving" : "stopped"}`,

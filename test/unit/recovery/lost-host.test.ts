@@ -13,6 +13,7 @@ import { assessCase } from "../../../tools/record/evaluate-case";
 import { createFakeClock } from "../../support/fake-clock";
 import { fakeCluster } from "../../support/fake-service";
 import { createRunnerHarness } from "./runner-harness";
+import { openStateIn } from "../../support/stores";
 
 const assess = (name: string) => engines.find(({ id }) => id === "postgresql").open((one) => assessCase(one, name));
 const [healthy, killed] = ["healthy", "primary-killed"].map(assess);
@@ -72,24 +73,18 @@ describe("the automatic kind power-off", () => {
 });
 
 describe("the memory of leaders", () => {
-  it("keeps the readiness across a restart, but trusts no backup", async () => {
+  it("keeps the readiness across a restart, but trusts no copy", () => {
     const directory = mkdtempSync(join(tmpdir(), "evenkeel-leaders-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const { clusterId } = healthy;
-    const path = join(directory, "leaders.json");
-    const open = () =>
-      openLastLeaderStore({
-        path,
-        corruptionHandling: { nowMs: () => 0, noted: () => {} },
-        listClusterIds: () => [clusterId],
-      });
+    const open = (state = openStateIn(directory)) => openLastLeaderStore(state);
     for (const assessment of [healthy, { ...healthy, takenAt: 5 }, killed]) {
-      const memory = open();
-      memory.note({ ...assessment, clusterId });
-      await memory.close();
+      const state = openStateIn(directory);
+      open(state).note({ ...assessment, clusterId });
+      state.close();
     }
     expect(open().findReadiness(clusterId)).toMatchObject({ member: "pg-1", seenAt: 5 });
-    writeFileSync(path, "[{");
+    writeFileSync(join(directory, "state.sqlite"), "");
     expect(open().findReadiness(clusterId)).toBeNull();
   });
 });

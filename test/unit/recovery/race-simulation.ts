@@ -208,7 +208,6 @@ export function createRacingInstance(
     leases: race.isLeased ? leases : fakeLeases,
     explainReadOnly: () => null,
     getEngineForCluster: () => race.engine,
-    serversOn: () => [],
     getCluster: () => race.cluster,
     reachedAs: () => Promise.resolve({ way: "w", isOpen: true }),
     announce,

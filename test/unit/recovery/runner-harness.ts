@@ -120,7 +120,6 @@ export function createRunnerHarness(
       },
       explainReadOnly: () => (options.isReadOnly ? createMessage("recovery/read-only") : null),
       getEngineForCluster: () => engine,
-      serversOn: () => [],
       getCluster: () => options.cluster,
       reachedAs: ({ nodes }) => Promise.resolve({ way: nodes[0]?.login.user ?? options.reachedAs, isOpen: true }),
       announce: (run) => told.push(run),

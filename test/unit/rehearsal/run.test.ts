@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { createWarning } from "../../../contract/model/warning";
 import { createMessage } from "../../../contract/i18n/message";
 import { listJournalledLeaderChanges } from "../../../contract/logic/leader-changes";
-import { wasOutageOfRun } from "../../../contract/logic/earlier-history";
+import { findRunOfOutage } from "../../../main/migrations/format-4/run-rules";
 import { defineEngine } from "../../../main/engine/api/engine";
 import { createMetricWithValue } from "../../../main/engine/shared/views/metric-values";
 import { createOperationController } from "../../../main/operation/controller";
@@ -15,6 +15,7 @@ import { createFakeClock } from "../../support/fake-clock";
 import { createFakeJournal } from "../../support/fake-journal";
 import { fakeLeases } from "../../support/fake-leases";
 import { fakeCluster } from "../../support/fake-service";
+import { createMemoryState } from "../../support/stores";
 import "../../../tools/setup/all-engines";
 
 const { clusterId } = fakeCluster;
@@ -97,6 +98,7 @@ function createModel() {
   });
   const clock = createFakeClock();
   const sent: string[] = [];
+  const state = createMemoryState();
   let ids = 0;
 
   function start(journal = createFakeJournal()) {
@@ -129,7 +131,6 @@ function createModel() {
       desktop: "desktop",
       leases: fakeLeases,
       explainReadOnly: () => world.readOnly,
-      serversOn: () => [],
       getCluster: () => fakeCluster,
       reachedAs: () => Promise.resolve({ way: "root@n1:22", isOpen: true }),
       announce: () => undefined,
@@ -160,7 +161,16 @@ function createModel() {
         clients: "served",
         ...(world.leader === "b" && world.readFault()),
       });
-    const deps = { ...shared, runner, readState, refresh: turn, closing: closing.signal };
+    const deps = {
+      ...shared,
+      runner,
+      readState,
+      refresh: turn,
+      closing: closing.signal,
+      state,
+      findAssessment: () => null,
+      findCluster: () => fakeCluster,
+    };
     const operations = createOperationController(deps);
     const requests = createRehearsalHandlers(
       { ...deps, findCluster: () => fakeCluster, findAssessment: () => null, createSampler: () => sample },
@@ -266,11 +276,11 @@ describe("a rehearsal", () => {
   it("can be stopped between the halves, and then owes the role until it is abandoned", async () => {
     const { app, world, sent } = createModel();
     world.isBackBlocked = true;
-    const { operationId, rehearsal } = await app.begin();
+    const { operationId } = await app.begin();
     await app.waitBetweenHalves();
     expect(app.runner.isRecoveryActive(clusterId)).toBe(true);
 
-    await app.requests["rehearsal:stop"](rehearsal);
+    await app.requests["operation:pause"]({ operationId });
     world.isBackBlocked = false;
 
     expect(await app.waitForResult()).toMatchObject({ outcome: "stopped" });
@@ -325,10 +335,10 @@ describe("a rehearsal", () => {
     await app.begin();
     const { startedAt, endedAt } = await app.waitForResult();
     const isPlanned = (change) =>
-      wasOutageOfRun(
+      findRunOfOutage(
         { episodes: [] },
         { runs: app.runner.runs(clusterId), fromMs: startedAt + 1, untilMs: endedAt, end: "over", ...change },
-      );
+      ) !== undefined;
 
     expect(isPlanned({})).toBe(true);
     expect(isPlanned({ untilMs: endedAt + 60_000 })).toBe(false);

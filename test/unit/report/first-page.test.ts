@@ -155,16 +155,16 @@ describe("a monthly report", () => {
 
   it("finds the switchover of an old pause in a closed file of the journal", async () => {
     const atMs = start + dayMs + minuteMs;
-    // Only the history of an earlier version, which has no problems, is judged by the runs.
-    watchMonth([[atMs + 2_000, 10_000, { ...killed, problems: undefined }]]);
-    expect(await site.write(month)).toContain("**One outage of 10 s.");
+    const heldBy = { kind: "run", work: { code: "assess/work.run", facts: { operator: "ann" } } };
+    watchMonth([[atMs + 2_000, 10_000, { ...killed, problems: killed.problems.map((one) => ({ ...one, heldBy })) }]]);
+    expect(await site.write(month)).not.toContain("Planned switchover");
     const clock = { nowMs: () => atMs, monotonicMs: () => 0 };
     const journal = openJournal(site.deps.getDataPath("journal-0001.log"), clock);
     journal.write(buildRun("switchover", atMs, { traits: ["switchover"] }));
     journal.close();
     utimesSync(site.deps.getDataPath("journal-0001.log"), new Date(end), new Date(end));
     writeFileSync(site.deps.getDataPath("journal-0002.log"), "");
-    expect(await site.write(month)).toContain("**No outages. Planned work interrupted service for 10 s.");
+    expect(await site.write(month)).toContain("Planned switchover");
   });
 
   it.each([

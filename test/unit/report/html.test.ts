@@ -17,6 +17,7 @@ import { formatFleetJson, formatFleetMarkdown } from "../../../main/report/fleet
 import { buildReport, type ReportInput } from "../../../main/report/build-report";
 import { anonymiseReports } from "../../../main/report/anonymise";
 import { assessCase } from "../../../tools/record/evaluate-case";
+import { addRunTraits, judgeHistory } from "../upgrade/judge-history";
 
 function buildCaseReport(name: string, given: Partial<ReportInput> = {}): Report {
   const assessment = redisClusterEngine.open((opened) => assessCase(opened, name));
@@ -185,7 +186,7 @@ function buildOutageReport(): Report {
           fromMs: 13 * minuteMs,
           untilMs: end,
           ...over,
-          told: { kind: "role", member: "n2", role: "redis-cluster/role.master" },
+          told: { kind: "role", member: "n2", role: "redis-cluster/role.master", roleTraits: ["leads"] },
         },
         { fromMs: until, untilMs: end - 7 * minuteMs, end: "lasts", told: { kind: "level", level: "ok" } },
       ],
@@ -346,7 +347,7 @@ it("recommends no recovery while one is running or if the readings are stale", (
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
 
-/** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved. */
+/** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved, in a migrated history. */
 function buildRunReport(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
   const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): EventActivePeriod => ({
     ...{ fromMs, untilMs, end: "over" },
@@ -354,11 +355,16 @@ function buildRunReport(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok
   });
   const whole = { fromMs: 0, untilMs: 600_000 };
   const episodes = [span(before, 0, 102_000), span("critical", 102_000, 116_000), span("ok", 116_000, 600_000)];
-  const switchover = { action: "postgresql/switchover", target: "p2", approvedAt: 100_000, endedAt: 118_000 };
-  return buildCaseReport("healthy", {
-    past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
-    runs: [{ ...runOf(null), ...switchover, state: "done", ...run }],
-  });
+  const switchover = {
+    action: "postgresql/switchover",
+    target: "p2",
+    handover: { from: null, to: "p2" },
+    approvedAt: 100_000,
+    endedAt: 118_000,
+  };
+  const runs = [addRunTraits({ ...runOf(null), ...switchover, state: "done", ...run })];
+  const past = judgeHistory({ ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null }, runs);
+  return buildCaseReport("healthy", { past, runs });
 }
 
 it("reports the write pause of a switchover as planned, and not as an incident", () => {

@@ -17,6 +17,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { measureAvailability } from "../../../main/report/scheduled/availability";
 import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
+import { addRunTraits, judgeHistory } from "../upgrade/judge-history";
 
 const startMs = Date.UTC(2026, 3, 12, 2);
 const at = (seconds: number): number => startMs + seconds * 1_000;
@@ -27,6 +28,7 @@ function replay(
   polls: Readonly<Record<number, string | Assessment>>,
   cluster = {},
   runs: readonly RunRecord[] = [],
+  isMigrated = false,
 ): ClusterPast {
   const rows = new Map<string, EventIntervalRow>();
   let [watch, current]: [MonitoringPeriod | null, Assessment | null] = [null, null];
@@ -45,9 +47,10 @@ function replay(
       ({ fromMs, untilMs: overMs ?? untilMs, end: overMs === null ? "lasts" : "over", told }) as const,
   );
   const window = { fromMs: startMs, untilMs };
+  const history = { ...window, watched: [window], episodes, missingBeforeMs: null, problem: null };
   return {
     cluster: { clusterId: engine, name: engine, engine, nodes: [engine], ...cluster },
-    history: { ...window, watched: [window], episodes, missingBeforeMs: null, problem: null },
+    history: isMigrated ? judgeHistory(history, runs) : history,
     runs,
     current,
   };
@@ -70,7 +73,7 @@ function buildRun(
   const step = { changes: true, node: member, title: { code: "step", facts: { member } }, postconditions: [] };
   return {
     runId: action,
-    action: `postgresql/${action}`,
+    ...addRunTraits({ action: `postgresql/${action}` }),
     target: member,
     state,
     approvedAt: times.startedAt,
@@ -131,7 +134,12 @@ describe("an incident", () => {
       [earlier, earlier],
       [pause, killed],
     ]) {
-      const past = replay({ 0: healthy, 5: planned, 10: healthy, 26: unplanned, 68: healthy }, {}, [switchover]);
+      const past = replay(
+        { 0: healthy, 5: planned, 10: healthy, 26: unplanned, 68: healthy },
+        {},
+        [switchover],
+        planned === earlier,
+      );
       expect(describeAll([past])).toMatchObject([{ detectedMs: at(26), lengthMs: 42_000, runIds: [] }]);
     }
   });
@@ -389,7 +397,7 @@ describe("an approved stop", () => {
     const critical = buildCaseAssessment(lost, startMs - 1);
     const run = { ...buildRun("stop-cluster", "all", 20, 30), traits: ["cluster-stop"] };
     const noted = { ...critical, findings: [...critical.findings, stopped.findings[0]!] };
-    const past = replay({ 0: sound, 25: critical, 40: noted, 80: sound, 100: sound }, {}, [run]);
+    const past = replay({ 0: sound, 25: critical, 40: noted, 80: sound, 100: sound }, {}, [run], true);
     expect(describeAll([past])).toEqual([]);
     expect(summarizePeriod(past.history, [run]).stops).toMatchObject([{ fromMs: at(25), untilMs: at(80) }]);
   });
@@ -403,7 +411,7 @@ it.each([
 ])("the stop of %s", (_name, run, isProblem) => {
   const id = "postgresql/standby-stopped";
   const listProblemFlags = (stopped) =>
-    summarizePeriod(replay({ 0: healthy, 5: stopped, 25: healthy }).history, [run])
+    summarizePeriod(replay({ 0: healthy, 5: stopped, 25: healthy }, {}, [run], !stopped.problems).history, [run])
       .others.filter(({ finding }) => finding.code === "postgresql/ServerStopped")
       .map((one) => one.isRunEffect !== true);
   expect([asEarlierVersion(id), pollDuring(run, id, 5)].flatMap(listProblemFlags)).toEqual([isProblem, isProblem]);

@@ -7,6 +7,7 @@ import { exportReadiness } from "../../../main/report/export-readiness";
 import { exportReport } from "../../../main/report/export-report";
 import { createEventHistoryStore } from "../../../main/store/events";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
+import { openHistoryStore } from "../../support/stores";
 import "../../../tools/setup/all-engines";
 
 export function openReportSite(clusters) {
@@ -29,8 +30,8 @@ export function openReportSite(clusters) {
         printPdf: (html: string) => Promise.resolve(Buffer.from(html)),
       },
     },
-    past: createEventHistoryStore({ ...options, path: getDataPath("past.sqlite") }),
-    history: createMetricHistoryStore({ ...options, path: getDataPath("history.sqlite") }),
+    past: openHistoryStore(createEventHistoryStore, { ...options, path: getDataPath("history.sqlite") }),
+    history: openHistoryStore(createMetricHistoryStore, { ...options, path: getDataPath("history.sqlite") }),
     inventory: { read: () => clusters },
     incidents: { read: () => state.incidents },
     mutes: { read: () => [] },

@@ -7,9 +7,12 @@ import { ParseError } from "../../../main/probe/probe";
 import { composeRebuild } from "../../../main/restore/rebuild/compose";
 import { listRemainingSteps } from "../../../main/restore/rebuild/finish";
 import { createFileSurveyProbe } from "../../../main/restore/rebuild/member-files";
-import { createRebuilds, describeRebuild } from "../../../main/restore/rebuild/operation";
+import { createRebuilds, outlineRebuild } from "../../../main/restore/rebuild/operation";
 import { listCopyBlockers } from "../../../main/restore/rebuild/plan";
 import { createFakeClock } from "../../support/fake-clock";
+import { createMemoryState } from "../../support/stores";
+import { createRecord, describeOperation } from "../../../main/operation/record";
+import { isActive } from "../../../contract/logic/operation";
 
 const say = (code) => ({ code, facts: {} });
 const disk = (device, freeBytes = 1_000) => ({ device, freeBytes });
@@ -131,52 +134,66 @@ it("refuses a copy whose timeline an archive already has", () => {
   expect(listCopyBlockers([["timeline", "3"]], 3)).toMatchObject([{ code: "restore/rebuild.timeline-taken" }]);
 });
 
-it("owes the members that an interrupted rebuild has not reached, until they run", () => {
-  const steps = ["b", "a"].map((member) => ({
-    step: { title: { code: "restore/rebuild.step.set-aside", facts: { member } } },
-  }));
+it("owes the members that an interrupted rebuild has not reached, until they run", async () => {
+  const steps = ["b", "a"].map((member) => ({ step: { task: { kind: "set-aside", member } } }));
   const first = {
     runId: "1",
+    operationId: "op",
+    clusterId: "c",
     target: "a",
     state: "done",
     steps,
-    approvedAt: 0,
     endedAt: 1,
     needsAcknowledgement: true,
   };
-  const describe = (roleTraits) =>
-    describeRebuild(first, [first], undefined, {
-      takenAt: 9,
-      tookMs: 1,
-      members: [{ member: "b", role: { state: "known" }, roleTraits }],
+  const describe = async (roleTraits) => {
+    const state = createMemoryState();
+    const record = createRecord({ operationId: "op", clusterIds: ["c"], operator: "", reason: "", approvedAt: 0 });
+    state.kinds.set("operation/rebuild", new Map([["op", record]]));
+    const operations = createOperationController({
+      ...{
+        state,
+        clock: createFakeClock(),
+        runner: { listStoredRuns: () => [first] },
+        findCluster: () => ({ name: "c" }),
+      },
+      findAssessment: () => ({
+        takenAt: 9,
+        tookMs: 1,
+        members: [{ member: "b", role: { state: "known" }, roleTraits }],
+      }),
     });
-  expect(describe(["stopped"])).toMatchObject({
+    createRebuilds({ operations });
+    return (await operations.requests["operation:list"]())[0];
+  };
+  expect(await describe(["stopped"])).toMatchObject({
     state: "interrupted",
     owes: [{ message: { facts: { member: "b" } } }],
   });
-  expect(describe(["replica"])).toMatchObject({ state: "replaced", owes: [], actions: [] });
+  expect(await describe(["replica"])).toMatchObject({ state: "replaced", owes: [], actions: [] });
 });
 
 it.each([
-  ["running", { endedAt: null }, { state: "running" }, { actions: ["pause"] }],
-  ["running", { needsAcknowledgement: false }, { state: "running" }, { actions: ["pause"] }],
-  ["pausing", { needsAcknowledgement: false }, { state: "pausing" }, { actions: [] }],
-  ["done", { needsAcknowledgement: false }, { state: "done" }, { actions: [] }],
-  ["done", { verdict: say("verified") }, undefined, { problems: [] }],
-  ["stopped", {}, { state: "stopped" }, { actions: ["abandon"] }],
-  ["stopped", { state: "failed", verdict: say("failed") }, undefined, { problems: [{ message: say("failed") }] }],
-])("a rebuild of one server is %s after the run %j, with the progress %j", (state, change, progress, more) => {
+  ["running", { endedAt: null }, { actions: ["pause"] }],
+  ["running", { needsAcknowledgement: false }, { actions: ["pause"] }],
+  ["pausing", { needsAcknowledgement: false }, { actions: [] }],
+  ["done", { needsAcknowledgement: false }, { actions: [] }],
+  ["done", { verdict: say("verified") }, { problems: [] }],
+  ["stopped", {}, { actions: ["abandon"] }],
+  ["stopped", { state: "failed", verdict: say("failed") }, { problems: [{ message: say("failed") }] }],
+])("shows a rebuild of one server that is %s after the run %j", (state, change, more) => {
   const run = { target: "a", state: "done", steps: [], endedAt: 1, needsAcknowledgement: true, ...change };
-  expect(describeRebuild(run, [run], progress, null)).toMatchObject({ state, ...more });
+  const record = { ...createRecord({ approvedAt: 0 }), state };
+  expect(describeOperation("rebuild", record, outlineRebuild(record, [run], 0), [])).toMatchObject({ state, ...more });
 });
 
 /** Rebuilds a, then b and c. `failing` is the member whose run fails, and `change` applies to each later plan. A run fails once. */
 async function rebuild({ failing, stuck, isApprovedTwice, change = {}, install = "broken" }) {
   const clock = createFakeClock();
   const steps = ["b", "c", "a"].map((member) => ({
-    step: { title: { code: "restore/rebuild.step.set-aside", facts: { member } } },
+    step: { task: { kind: "set-aside", member } },
   }));
-  steps.push({ state: install, step: { title: { code: "restore/rebuild.step.install", facts: { version: "15" } } } });
+  steps.push({ state: install, step: { task: { kind: "install", version: "15" } } });
   const runs = [{ runId: "old", clusterId: "other", target: "c", state: "done", traits: [], steps: [] }];
   const findRun = (runId) => runs.findLast((run) => run.runId === runId);
   const runner = {
@@ -188,7 +205,6 @@ async function rebuild({ failing, stuck, isApprovedTwice, change = {}, install =
       }),
     acknowledge: (runId) =>
       runs.filter((run) => run.runId === runId).forEach((run) => (run.needsAcknowledgement = false)),
-    amend: (runId, marks) => Object.assign(findRun(runId), marks),
     approve: (target, _fingerprint, _typed, _reason, { operationId }) => {
       const outcome =
         target === failing && findRun(target) === undefined
@@ -198,6 +214,7 @@ async function rebuild({ failing, stuck, isApprovedTwice, change = {}, install =
         runId: target,
         target,
         operationId,
+        operator: "ann",
         clusterId: "c",
         approvedAt: clock.nowMs(),
         endedAt: clock.nowMs(),
@@ -228,6 +245,9 @@ async function rebuild({ failing, stuck, isApprovedTwice, change = {}, install =
     pause: clock.pause,
     closing: new AbortController().signal,
     refresh,
+    state: createMemoryState(),
+    findAssessment: () => ({ takenAt: 0, tookMs: 0, members }),
+    findCluster: () => ({ name: "c" }),
   });
   const start = createRebuilds({
     operations,
@@ -235,17 +255,17 @@ async function rebuild({ failing, stuck, isApprovedTwice, change = {}, install =
     getCluster: () => ({ clusterId: "c", name: "c" }),
     getRefillAction: () => "refill",
   });
-  const approve = () => start({ cluster: { clusterId: "c", name: "c" }, plan: { planId: "a" } }, {});
+  const approve = () => start({ cluster: { clusterId: "c", name: "c" }, plan: { planId: "a" } }, { reason: "" });
   const { operationId } = await approve();
   const second = isApprovedTwice && (await approve().catch((error: unknown) => error));
-  while (operations.findProgress(operationId) !== undefined) await turn();
+  while (isActive((await operations.requests["operation:list"]())[0])) await turn();
   const describe = async () => {
     const [{ state, parts, problems, actions }] = await operations.requests["operation:list"]();
     return [state, parts.map(({ stage }) => stage).join(), problems.map(({ message }) => message.code), actions];
   };
   const resume = async () => {
     await operations.requests["operation:continue"]({ operationId });
-    while (operations.findProgress(operationId) !== undefined) await turn();
+    while (isActive((await operations.requests["operation:list"]())[0])) await turn();
     return runs.slice(1).map(({ target }) => target);
   };
   return {

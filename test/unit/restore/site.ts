@@ -8,6 +8,7 @@ import { createRestoreHandlers } from "../../../main/restore/handlers";
 import { formatLogTime } from "../../../main/restore/losses";
 import { startCopyTracking } from "../../../main/restore/tracker";
 import { createFakeClock } from "../../support/fake-clock";
+import { openStateIn } from "../../support/stores";
 
 export const hourMs = 3_600_000;
 const startMs = createFakeClock().nowMs();
@@ -146,7 +147,7 @@ export function createSite(dialect, change = {}) {
   };
   const engine = { backups: { dialect, rebuild: site.rebuild } };
   const deps = {
-    ...{ clock: site.clock, operator: "operator", core: { watch: false }, corruptionHandling: {} },
+    ...{ clock: site.clock, operator: "operator", core: { watch: false }, state: openStateIn(directory) },
     getDataPath: (name) => join(directory, name),
     inventory: { read: () => [cluster, ...site.neighbours] },
     hosts: { read: () => [] },

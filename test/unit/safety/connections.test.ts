@@ -55,7 +55,7 @@ async function judge(id: string, lookUp) {
   const { answers, risks } = assessReadiness({
     ...facts,
     plans: { value: { ...facts.plans.value, connections } },
-  }).result;
+  });
   risks.flatMap(({ problem, reasons, fix }) => [problem, ...reasons, fix.title]).forEach(say);
   const scene = {
     ...facts,

@@ -4,11 +4,16 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createClusterStatusHistoryStore, type ClusterStatusHistoryStore } from "../../../main/store/assessments";
 import { buildLagAssessment } from "./bare-assessments";
+import { openHistoryStore } from "../../support/stores";
 
 const minuteMs = 60_000;
 let directory: string;
 const openAt = (maxBytes = 2 ** 26): ClusterStatusHistoryStore =>
-  createClusterStatusHistoryStore({ path: join(directory, "known.sqlite"), nowMs: () => 0, maxBytes });
+  openHistoryStore(createClusterStatusHistoryStore, {
+    path: join(directory, "history.sqlite"),
+    nowMs: () => 0,
+    maxBytes,
+  });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-then-"));
@@ -51,13 +56,13 @@ it("stays within its size limit and keeps the newest assessments", async () => {
 
 it("reports why an earlier assessment is unavailable if the database path is unusable", async () => {
   writeFileSync(join(directory, "in-the-way"), "");
-  const then = createClusterStatusHistoryStore({
-    path: join(directory, "in-the-way", "known.sqlite"),
+  const then = openHistoryStore(createClusterStatusHistoryStore, {
+    path: join(directory, "in-the-way", "history.sqlite"),
     nowMs: () => 0,
     maxBytes: 2 ** 20,
   });
   then.note(buildLagAssessment(1_000, 1), 1_000);
   const { assessment, problem } = await then.read("one", 2_000);
-  expect([assessment, problem?.code]).toEqual([null, "store/past-unwritable"]);
+  expect([assessment, problem?.code]).toEqual([null, "store/history-unwritable"]);
   await then.close();
 });

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createCore } from "../../../main/core/core";
-import { currentFormatVersion } from "../../../main/files/format-version";
 import { createDebugLog } from "../../../main/store/debug-log";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 import { defaultPreferences } from "../../../contract/model/preferences";
@@ -29,7 +28,6 @@ it("writes nothing while disabled, stays within its size limit, and contains no 
       event: "x",
       count: 199,
       said: "password=[removed]",
-      format: currentFormatVersion,
     },
     null,
   ]);

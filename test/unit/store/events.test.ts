@@ -9,18 +9,20 @@ import type { EventHistory } from "../../../contract/model/history/event-history
 import { createMessage } from "../../../contract/i18n/message";
 import { createEventHistoryStore, type EventHistoryStore } from "../../../main/store/events";
 import { buildLagAssessment, buildBareFindingAssessment } from "./bare-assessments";
+import { openHistoryStore } from "../../support/stores";
 
 const dayMs = 86_400_000;
 const start = 1_700_000_000_000;
 let directory: string;
 let path: string;
 let now = start;
-const openAt = (maxBytes = 2 ** 26): EventHistoryStore => createEventHistoryStore({ path, nowMs: () => now, maxBytes });
+const openAt = (maxBytes = 2 ** 26): EventHistoryStore =>
+  openHistoryStore(createEventHistoryStore, { path, nowMs: () => now, maxBytes });
 const everMs = 10 * start;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
-  path = join(directory, "past.sqlite");
+  path = join(directory, "history.sqlite");
   now = start;
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
@@ -290,9 +292,9 @@ describe("the event history", () => {
     const eventHistory = openAt();
     eventHistory.note(buildBareFindingAssessment(start, null));
     const read = await eventHistory.read("one", start, start);
-    expect(read.problem?.code).toBe("store/past-damaged");
+    expect(read.problem?.code).toBe("store/history-damaged");
     expect(formatEpisodes(read)).toEqual(["0-0 ok lasts"]);
-    expect(readdirSync(join(directory, "damaged"))).toContain(`past.sqlite.${start}`);
+    expect(readdirSync(join(directory, "damaged"))).toContain(`history.sqlite.${start}`);
     await eventHistory.close();
   });
 
@@ -304,7 +306,7 @@ describe("the event history", () => {
       let eventHistory: EventHistoryStore | null = null;
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
       try {
-        path = join(disk, "past.sqlite");
+        path = join(disk, "history.sqlite");
         eventHistory = openAt();
         eventHistory.note(buildBareFindingAssessment(start, null));
         await eventHistory.flush();
@@ -314,7 +316,7 @@ describe("the event history", () => {
           eventHistory.note(buildBareFindingAssessment(start + at * 5_000, at % 2 === 0 ? null : "critical"));
         now = start + 400 * 5_000;
         const full = await eventHistory.read("one", start, now);
-        expect(full.problem?.code).toBe("store/past-unwritable");
+        expect(full.problem?.code).toBe("store/history-unwritable");
         expect(formatEpisodes(full).filter((line) => line.includes(noPrimary))).toHaveLength(200);
         rmSync(ballast);
         await eventHistory.close();

@@ -1,11 +1,9 @@
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { z } from "zod";
-import { openJsonDocument } from "../../../main/store/durable-file";
 import { createLocalSystemInfo } from "../../../main/store/local-system";
 import { tryAcquireLock } from "../../../main/store/lock";
 
@@ -150,109 +148,4 @@ it.each([
   expect(lock.kind).toBe("held");
   if (lock.kind === "held") lock.release();
   expect(readdirSync(directory)).toEqual([]);
-});
-
-describe("a document that two processes write", () => {
-  const open = (): ReturnType<typeof openJsonDocument<string[]>> =>
-    openJsonDocument(join(directory, "inventory.json"), z.array(z.string()), [], {
-      nowMs: () => 1,
-      noted: () => undefined,
-    });
-
-  it("loses no update, because each change is applied to the contents on disk", async () => {
-    const app = open();
-    const commandLine = open();
-    await app.update((now) => [...now, "a"]);
-    await commandLine.update((now) => [...now, "b"]);
-    await app.update((now) => [...now, "c"]);
-    await Promise.all(
-      ["d", "e", "f"].map((one) => [app, commandLine].map((by) => by.update((now) => [...now, one]))).flat(),
-    );
-    const all = ["a", "b", "c", "d", "d", "e", "e", "f", "f"];
-    expect([app.read().toSorted(), commandLine.read().toSorted()]).toEqual([all, all]);
-  });
-
-  it.each([
-    ["first", 1],
-    ["next", 2],
-  ])("keeps what the other process writes during its %s reading", async (_, interruptedRead) => {
-    const file = join(directory, "inventory.json");
-    await open().update(() => ["a"]);
-    let readCount = 0;
-    // The schema is asked for after the file's text has been read.
-    const getSchema = () => {
-      readCount += 1;
-      if (readCount === interruptedRead) writeFileSync(file, readFileSync(file, "utf8").replace('"a"', '"a", "other"'));
-      return z.array(z.string());
-    };
-    const document = openJsonDocument(file, getSchema, [], { nowMs: () => 1, noted: () => undefined });
-    if (interruptedRead === 2) await open().update((now) => now);
-    expect(await document.update((now) => [...now, "b"])).toEqual(["a", "other", "b"]);
-  });
-
-  it("is left unchanged while the other process holds the lock, and the error names the holder without blocking other work", async () => {
-    const app = open();
-    await app.update(() => ["a"]);
-    tryAcquireLock(join(directory, "inventory.json.lock"), "other");
-    let turns = 0;
-    const beat = setInterval(() => (turns += 1), 1);
-    await expect(app.update(() => ["b"])).rejects.toThrow("in-use");
-    clearInterval(beat);
-    expect(turns).toBeGreaterThan(10);
-    expect(open().read()).toEqual(["a"]);
-  });
-
-  it.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)(
-    "is either fully old or fully new if the disk fills during a change, with no temporary file left",
-    async () => {
-      const disk = join(directory, "disk");
-      mkdirSync(disk);
-      execFileSync("mount", ["-t", "tmpfs", "-o", "size=128k,nr_inodes=12", "tmpfs", disk]);
-      try {
-        const path = join(disk, "inventory.json");
-        const care = { nowMs: () => 1, noted: () => undefined };
-        const document = openJsonDocument<string[]>(path, z.array(z.string()), [], care);
-        let now = ["first"];
-        await document.write(now);
-        let refused = 0;
-        // Each case leaves slightly fewer free 4 KiB pages or inodes than the previous one.
-        const levels = [
-          ...Array.from({ length: 32 }, (_, at) => ({ pages: at, names: 0 })),
-          ...Array.from({ length: 9 }, (_, at) => ({ pages: 0, names: at })),
-        ];
-        for (const { pages, names } of levels) {
-          writeFileSync(join(disk, "fill"), Buffer.alloc(0));
-          try {
-            writeFileSync(join(disk, "fill"), Buffer.alloc(pages * 4096));
-          } catch (error) {
-            expect((error as NodeJS.ErrnoException).code).toBe("ENOSPC");
-          }
-          for (let at = 0; at < names; at += 1)
-            try {
-              writeFileSync(join(disk, `name-${at}`), "");
-            } catch (error) {
-              expect((error as NodeJS.ErrnoException).code).toBe("ENOSPC");
-            }
-          const next = [`${pages} ${names}`, "x".repeat(9_000)];
-          const failure = await document.write(next).then(
-            () => null,
-            (error: unknown) => error,
-          );
-          if (failure === null) now = next;
-          else {
-            refused += 1;
-            expect(failure).toMatchObject({ kind: "unwritable" });
-          }
-          expect([document.read(), JSON.parse(readFileSync(path, "utf8"))]).toEqual([now, now]);
-          for (const name of readdirSync(disk)) if (/^(?:fill|name-)/.test(name)) rmSync(join(disk, name));
-          expect(readdirSync(disk).filter((name) => !name.startsWith("inventory.json"))).toEqual([]);
-          expect(readdirSync(disk).filter((name) => /lock|new/.test(name))).toEqual([]);
-        }
-        console.log(`full disk: ${refused} of 41 changes of the settings refused, none lost or torn`);
-        expect([refused > 3, refused < 41]).toEqual([true, true]);
-      } finally {
-        execFileSync("umount", ["-l", disk]);
-      }
-    },
-  );
 });

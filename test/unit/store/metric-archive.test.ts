@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { listKeySeries } from "../../../main/store/metric-samples";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
-import { buildLagAssessment, lagSeriesId } from "./bare-assessments";
+import { buildLagAssessment } from "./bare-assessments";
 import { loadSqlite } from "../../../main/store/sqlite-driver";
+import { openHistoryStore } from "../../support/stores";
 
 const { DatabaseSync } = await loadSqlite();
 
@@ -18,7 +19,7 @@ let now: number;
 let history;
 
 function open() {
-  return createMetricHistoryStore({ path, nowMs: () => now, maxBytes: 2 ** 26 });
+  return openHistoryStore(createMetricHistoryStore, { path, nowMs: () => now, maxBytes: 2 ** 26 });
 }
 
 beforeEach(() => {
@@ -78,21 +79,6 @@ it("loses at most a day to a clock that jumps years ahead and back", async () =>
   for (const day of [4_005, 4_006]) await poll(day * dayMs + hourMs, 99);
   await poll(20 * dayMs, 20);
   expect(await readHours()).toHaveLength(20);
-});
-
-it.each([
-  [true, 40],
-  [false, 30],
-])("starts from the servers' series that an earlier version stored (total: %s)", async (isTotal, mean) => {
-  await poll(0, 10);
-  await editFile(`
-    DROP TABLE archive;
-    DELETE FROM step WHERE series IN (SELECT id FROM series WHERE name LIKE 'summary/%');
-    INSERT INTO series (id, cluster, name) VALUES (99, 'one', 'other');
-    INSERT INTO step VALUES (99, 2, 0, ${start}, 30, 30, 30, 1);`);
-  expect(await readHours({ ...lag, parts: [lagSeriesId, "other"], isTotal })).toEqual([[0, mean, mean]]);
-  await poll(8 * dayMs, 5);
-  expect((await readHours({ ...lag, parts: [] }))[0]).toEqual([0, 10, 10]);
 });
 
 it("says that a day could not be saved, and saves it in the next hour", async () => {

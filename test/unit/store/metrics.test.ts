@@ -8,6 +8,7 @@ import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/hi
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/metrics";
 import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./bare-assessments";
 import { loadSqlite } from "../../../main/store/sqlite-driver";
+import { openHistoryStore } from "../../support/stores";
 
 const { DatabaseSync } = await loadSqlite();
 
@@ -17,7 +18,7 @@ let directory: string;
 let path: string;
 let now = start;
 const openAt = (maxBytes = 2 ** 26): MetricHistoryStore =>
-  createMetricHistoryStore({ path, nowMs: () => now, maxBytes });
+  openHistoryStore(createMetricHistoryStore, { path, nowMs: () => now, maxBytes });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-history-"));
@@ -326,18 +327,6 @@ describe("the metric history", () => {
       counts.push(seriesCount());
     }
     expect(counts).toEqual([39, 23, 7, 5]);
-  });
-
-  it("accepts a file from an older version that did not store when a series was last seen", async () => {
-    await session(start, ["gone", "there"]);
-    await session(start + 9 * dayMs, ["there"]);
-    const database = new DatabaseSync(path);
-    database.exec("ALTER TABLE series DROP COLUMN newest");
-    database.close();
-    await session(start + 10 * dayMs, ["there"]);
-    expect(seriesCount()).toBe(5);
-    now += 20_000;
-    expect(await pointsOf("there")).toBe(2);
   });
 
   it("moves a corrupt file aside, reports this once, and starts a new file", async () => {

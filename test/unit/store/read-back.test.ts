@@ -13,7 +13,6 @@ import { openJournal, readJournal } from "../../../main/recovery/journal/journal
 import { createClusterStatusHistoryStore } from "../../../main/store/assessments";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
 import { openAuditLog } from "../../../main/store/audit-log";
-import { openJsonDocument } from "../../../main/store/durable-file";
 import { createEventHistoryStore } from "../../../main/store/events";
 import { parseFactListing } from "../../../main/team/fact-files";
 import { hostFactSchema } from "../../../main/team/fact-model";
@@ -22,8 +21,10 @@ import { createHostFactStore } from "../../../main/team/fact-store";
 import { arbitraryOf, awkwardText } from "../../support/arbitrary";
 import { openFixture } from "../upgrade/fixture";
 import { buildFindingAssessment, buildLagAssessment } from "./sample-assessments";
+import { openHistoryStore } from "../../support/stores";
+import { openState } from "../../../main/store/state";
 
-vi.mock("../../../main/store/durable-file", { spy: true });
+vi.mock("../../../main/store/state", { spy: true });
 vi.mock("../../../main/store/audit-log", { spy: true });
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-read-back-"));
@@ -32,38 +33,42 @@ const makePath = (name) => join(mkdtempSync(join(directory, "case-")), name);
 const asJson = (value) => JSON.parse(JSON.stringify(value));
 const runs = { numRuns: 15 };
 
-/** The schemas come from a real core, so a new file is covered without being listed here. */
-async function listOpenedSchemas(open) {
-  const { ask } = openFixture("3-9f25ed58").openCore();
+/** The schemas come from a real core, so a new kind of record or log is covered without being listed here. */
+async function startCore() {
+  const { ask } = await openFixture("3-9f25ed58").openCore();
   for (const { clusterId } of await ask("fleet:read")) await ask("cluster:refresh", { clusterId });
-  await ask("secrets:read");
-  return new Map(
-    open.mock.calls.map(([path, schema, , options]) => [
-      basename(path),
-      { schema: typeof schema === "function" ? schema() : schema, format: options?.format },
-    ]),
-  );
 }
 
-it("reads back every JSON file", async () => {
-  const schemas = await listOpenedSchemas(openJsonDocument);
-  expect([...schemas.keys()]).toEqual(expect.arrayContaining(["inventory.json", "incidents.json", "alert-queue.json"]));
-  for (const [name, { schema, format }] of schemas)
+it("reads back every record", async () => {
+  const { openState: openReal } = await vi.importActual("../../../main/store/state");
+  const types = new Map();
+  const noteType =
+    (open) =>
+    (type, ...rest) => (types.set(type.kind, type), open(type, ...rest));
+  vi.mocked(openState).mockImplementation((options) => {
+    const state = openReal(options);
+    return { ...state, openRecords: noteType(state.openRecords), openDocument: noteType(state.openDocument) };
+  });
+  await startCore();
+  expect([...types.keys()]).toEqual(expect.arrayContaining(["inventory", "alert-queue", "operation/patch"]));
+  const open = () => openReal({ directory, nowMs: Date.now, noted: expect.unreachable });
+  const [writer, reader] = [open(), open()];
+  for (const [kind, type] of types)
     await fc.assert(
-      fc.asyncProperty(arbitraryOf(schema), async (value) => {
-        const path = makePath(name);
-        const open = () => openJsonDocument(path, schema, null, { format, nowMs: Date.now, noted: expect.unreachable });
-        const written = await open().update(() => value);
-        expect([name, asJson(open().read())]).toEqual([name, asJson(written)]);
+      fc.asyncProperty(arbitraryOf(typeof type.schema === "function" ? type.schema() : type.schema), async (value) => {
+        const written = await writer.openRecords(type).update("", () => value ?? null);
+        expect([kind, asJson(reader.openRecords(type).find(""))]).toEqual([kind, asJson(written)]);
       }),
       runs,
     );
+  for (const state of [writer, reader]) state.close();
 });
 
 it("reads back every audit log", async () => {
-  const schemas = await listOpenedSchemas(openAuditLog);
+  await startCore();
+  const schemas = new Map(vi.mocked(openAuditLog).mock.calls.map(([path, schema]) => [basename(path), schema]));
   expect([...schemas.keys()]).toEqual(expect.arrayContaining(["changes.log", "by-itself.log", "host-keys.log"]));
-  for (const [name, { schema }] of schemas)
+  for (const [name, schema] of schemas)
     fc.assert(
       fc.property(arbitraryOf(schema), (record) => {
         const log = openAuditLog(makePath(name), schema);
@@ -97,10 +102,10 @@ it("reads back every run, and refuses one that would block the journal", () => {
 it("reads back every finding from both histories", async () => {
   await fc.assert(
     fc.asyncProperty(facts, async (given) => {
-      const options = (name) => ({ path: makePath(name), nowMs: () => 1_000, maxBytes: 2 ** 24 });
+      const options = () => ({ path: makePath("history.sqlite"), nowMs: () => 1_000, maxBytes: 2 ** 24 });
       const [events, known] = [
-        createEventHistoryStore(options("past")),
-        createClusterStatusHistoryStore(options("known")),
+        openHistoryStore(createEventHistoryStore, options()),
+        openHistoryStore(createClusterStatusHistoryStore, options()),
       ];
       const assessment = buildFindingAssessment(1_000, "degraded");
       assessment.findings[0].facts = given;
@@ -118,8 +123,8 @@ it("reads back every metric sample, and leaves a gap for a value that is no fini
   const value = fc.oneof(fc.double(), fc.constantFrom(Number.NaN, Infinity, -Infinity));
   await fc.assert(
     fc.asyncProperty(awkwardText, awkwardText, value, async (clusterId, member, given) => {
-      const open = () => createMetricHistoryStore({ path, nowMs: () => 20_000, maxBytes: 2 ** 24 });
-      const path = makePath("history");
+      const open = () => openHistoryStore(createMetricHistoryStore, { path, nowMs: () => 20_000, maxBytes: 2 ** 24 });
+      const path = makePath("history.sqlite");
       const [writer, reader] = [open(), open()];
       const assessment = buildLagAssessment(10_000, given, clusterId);
       assessment.members[0].member = member;
@@ -149,7 +154,7 @@ async function publish(draft, operator = "ann") {
 }
 const readRecord = (line) => parseFactListing(`trusted ${line}end`).trusted[0];
 
-it("reads back every shared record, and the one that closes it, within the limits of earlier releases", async () => {
+it("reads back every shared record, and the one that closes it, within the limit of their texts", async () => {
   await fc.assert(
     fc.asyncProperty(arbitraryOf(hostFactSchema), async ({ key, content, operator }) => {
       const opened = await publish({ key, content }, operator);

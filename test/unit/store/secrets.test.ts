@@ -69,7 +69,6 @@ describe("saved secrets", () => {
     await saveSecret(vault, ofHost, `${secret} anew`);
     for (const form of listEncodings(secret)) expect(everyFile()).not.toContain(form);
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(statSync(`${path}.bak`).mode & 0o777).toBe(0o600);
   });
 
   it("do not reveal their length", async () => {
@@ -212,14 +211,6 @@ describe("a secrets file from another computer", () => {
     await expect(saveSecret(vault, ofHost)).rejects.toMatchObject({ kind: "newer" });
     await expect(vault.forget(null)).rejects.toMatchObject({ kind: "newer" });
     expect(readFileSync(path, "utf8")).toBe(newer);
-  });
-
-  it("that is corrupt falls back to a valid backup", async () => {
-    const vault = openTestVault(createFakeKeyStorage("me"));
-    await saveSecret(vault, ofHost);
-    await saveSecret(vault, ofAll);
-    writeFileSync(path, "damaged");
-    expect(await found(openTestVault(createFakeKeyStorage("me")), ofHost)).toBe(secret);
   });
 });
 

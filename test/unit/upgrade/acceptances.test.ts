@@ -7,7 +7,7 @@ import { openFixture } from "./fixture";
 const release = "3-e70f0a1d";
 
 it("lists, applies and revokes the accepted warning, risk and difference of their three stores", async () => {
-  const { evenkeel, readJson } = openFixture(release);
+  const { evenkeel } = openFixture(release);
   const run = async (...words) => JSON.parse((await evenkeel(...words, "--json")).out);
   const { acceptances } = await run("accept", "orders");
   expect(acceptances).toMatchObject([
@@ -22,14 +22,13 @@ it("lists, applies and revokes the accepted warning, risk and difference of thei
   const after = await run("accept", "orders", ...acceptances.flatMap(({ name }) => ["--revoke", name]));
   expect(after.acceptances).toEqual([]);
   expect(after.warnings).toContainEqual(expect.objectContaining({ code: "backup/Overdue", acceptance: null }));
-  expect([readJson("readiness.json").acceptances, readJson("comparisons.json")[0].accepted]).toEqual([[], []]);
 }, 120_000);
 
 it("lists, applies and revokes a dismissal in a member's settings", async () => {
   const fixture = openFixture(release, "dismissal");
   const [cluster] = fixture.readJson("inventory.json");
   const { clusterId, members } = cluster;
-  const { ask } = fixture.openCore();
+  const { ask } = await fixture.openCore();
   const countFailedJobs = (acceptances) =>
     addClosedEvents(findEngine(cluster), () => acceptances).open((engine) => {
       const snapshot = engine.snapshot(replayCase(engine, "job-failed"));

@@ -7,7 +7,9 @@ import { onTestFinished, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import { buildHashChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
+import { migrateDataDirectory } from "../../../main/migrations";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
+import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 import "../../../tools/setup/all-engines";
 
 /** A format, followed by a commit if a later release stored more in the same format. */
@@ -73,6 +75,13 @@ export function openFixture(format: Release, part = "data") {
       edit(value);
       write(name, JSON.stringify(value));
     },
+    /** These two are for a directory that a command or a core has opened, and thus migrated. */
+    readRecord: (kind: string, key?: string) => readRecord(data, kind, key),
+    editRecord(kind: string, edit) {
+      const value = readRecord(data, kind);
+      edit(value);
+      writeRecord(data, kind, value);
+    },
     readLog: (name: string) =>
       read(name)
         .trimEnd()
@@ -103,7 +112,8 @@ export function openFixture(format: Release, part = "data") {
       return { code, out: out.join("\n"), err: err.join("\n") };
     },
     /** Opens the core as the app does, but without polling. */
-    openCore() {
+    async openCore() {
+      await migrateDataDirectory(data);
       const core = createCore({
         userDataDirectory: data,
         version: "1.2.3",

@@ -12,7 +12,7 @@ function openCluster() {
 describe("read-only mode of a cluster or an environment", () => {
   it("refuses plans and rehearsals, naming the setting that applies", async () => {
     const { openCore, clusterId } = openCluster();
-    const { ask } = openCore();
+    const { ask } = await openCore();
     const expectRefusal = async (code: string) => {
       await expect(ask("recovery:plan", { clusterId, action: "postgresql/switchover", target: "x" })).rejects.toThrow(
         code,
@@ -37,26 +37,17 @@ describe("read-only mode of a cluster or an environment", () => {
     expect((await evenkeel("read-only", "environment", "prod", "on")).code).toBe(3);
   });
 
-  it("is stored as the global switch, which is all that an earlier release reads", async () => {
-    const { evenkeel, name, readJson, editJson, listScopes } = openCluster();
-    await evenkeel("read-only", "cluster", name, "on");
-    expect(readJson("preferences.json").readOnly).toBe(true);
-    expect((await evenkeel("preferences")).out).toContain("read-only\toff");
-
-    await evenkeel("preferences", "read-only=on");
-    expect(await listScopes()).toEqual(["all"]);
-    // An earlier release turns its switch off, and keeps the keys that it does not know.
-    editJson("preferences.json", (stored) => (stored.readOnly = false));
+  it("is told from the global switch, which earlier releases stored as on for it", async () => {
+    const { clusterId, editJson, listScopes } = openCluster();
+    editJson("preferences.json", (stored) =>
+      Object.assign(stored, { readOnly: true, readOnlyOfAll: false, readOnlyClusters: [clusterId] }),
+    );
     expect(await listScopes()).toEqual(["cluster"]);
-
-    await evenkeel("read-only", "cluster", name, "off");
-    expect(readJson("preferences.json")).toMatchObject({ readOnly: false });
-    expect(readJson("preferences.json")).not.toHaveProperty("readOnlyOfAll");
   });
 
-  it("survives the preferences that an older client writes", async () => {
+  it("survives the preferences that another window read before", async () => {
     const { openCore, clusterId } = openCluster();
-    const { ask } = openCore();
+    const { ask } = await openCore();
     const older = await ask("preferences:read");
     await ask("read-only:set-cluster", { clusterId, isOn: true });
     expect(await ask("preferences:write", { ...older, cycleSeconds: 9 })).toMatchObject({
@@ -69,7 +60,7 @@ describe("read-only mode of a cluster or an environment", () => {
     const { evenkeel, name, write, listScopes } = openCluster();
     await evenkeel("read-only", "environment", "production", "on");
     await evenkeel("read-only", "cluster", name, "on");
-    write("preferences.json", "{");
+    write("state.sqlite", "not a database".repeat(100));
     expect(await listScopes()).toEqual(["all"]);
   });
 });

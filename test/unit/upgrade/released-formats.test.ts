@@ -10,7 +10,7 @@ import { listParts, openFixture, readReleased, readReleasedCodes, releases } fro
 import { listKeys } from "./json-keys";
 import { loadSqlite } from "../../../main/store/sqlite-driver";
 
-const { DatabaseSync } = await loadSqlite();
+const { DatabaseSync } = loadSqlite();
 
 function listMessages(value) {
   if (typeof value !== "object" || value === null) return [];
@@ -38,7 +38,7 @@ describe.each(releases)("data written by format %s", (format) => {
     const fixture = openFixture(format);
     const [stored] = fixture.readJson("inventory.json");
     const { clusterId } = stored;
-    const { ask } = fixture.openCore();
+    const { ask } = await fixture.openCore();
     expect(await ask("damage:read")).toEqual([]);
     expect(await ask("recovery:journal")).toMatchObject({ barred: null, problem: null });
     expect(await ask("logins:read", { clusterId })).toEqual(stored.nodes);
@@ -54,7 +54,7 @@ describe.each(releases)("data written by format %s", (format) => {
     );
     expect(incomplete).toEqual([]);
 
-    const series = readRows(join(fixture.data, "history.sqlite")).flatMap(({ name }) => name ?? []);
+    const series = readRows(join(fixture.data, "history.sqlite")).flatMap(({ id, name }) => (id && name) ?? []);
     const history = await ask("history:read", {
       clusterId,
       series: series.slice(0, 5),
@@ -68,7 +68,7 @@ describe.each(releases)("data written by format %s", (format) => {
   it("keeps the run in doubt open while its hosts are unreachable, and appends to the same chain", async () => {
     const fixture = openFixture(format);
     const before = fixture.read("journal.log");
-    const { ask } = fixture.openCore();
+    const { ask } = await fixture.openCore();
     const [{ openRunId: runId }] = await ask("fleet:read");
     expect(await ask("recovery:acknowledge", { runId, note: "seen" })).toMatchObject({ state: "in-doubt" });
     expect(fixture.read("journal.log").startsWith(before)).toBe(true);
@@ -133,7 +133,7 @@ describe.each(releases.slice(1))("data that format %s has and format 1 lacked", 
   it("loads: environment, mute, permissions, maintenance, incident and past assessments", async () => {
     const fixture = openFixture(format);
     const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
-    const { ask } = fixture.openCore();
+    const { ask } = await fixture.openCore();
     expect(await ask("fleet:read")).toMatchObject([{ environment: "staging", mute: { reason: "failover drill" } }]);
     const automatic = await ask("automatic:read", { clusterId });
     expect(automatic.allowed).toEqual({ start: "dry-run" });
@@ -157,22 +157,22 @@ describe.each(releases.slice(1))("data that format %s has and format 1 lacked", 
 
 it("keeps the last leader that format 3 stored in leaders.json, although no host responds", async () => {
   const fixture = openFixture(3);
+  const [{ clusterId }] = fixture.readJson("inventory.json");
   await fixture.evenkeel("status", "orders");
-  expect(fixture.readJson("engine-memory.json")).toMatchObject([{ value: { member: "keel-2", timeline: 2 } }]);
+  expect(fixture.readRecord("engine-memory", clusterId)).toMatchObject({ member: "keel-2", timeline: 2 });
 });
 
 describe.each(releases.slice(3))("data that format %s added to format 3", (format) => {
   it("loads: verification, accepted difference, backup source, report schedule and incident note", async () => {
     const fixture = openFixture(format);
     const [{ clusterId }] = fixture.readJson("inventory.json");
-    const { ask } = fixture.openCore();
+    const { ask } = await fixture.openCore();
     expect(await ask("verify:read", { clusterId })).toMatchObject({
       everyMs: 30 * 86_400_000,
       current: { state: "done", result: "equal" },
     });
-    // A drift report needs the servers, so this checks that the acceptance survives a rewrite of the file that once held it.
     await ask("verify:schedule", { clusterId, everyMs: null });
-    expect(fixture.readJson("comparisons.json")).toMatchObject([{ everyMs: null }]);
+    expect(fixture.readRecord("comparison", clusterId)).toMatchObject({ everyMs: null });
     expect((await fixture.evenkeel("accept", "orders", "--json")).out).toContain("serves reports");
     expect((await fixture.evenkeel("backups", "orders", "--json")).out).toContain("/orders-1.sql");
     expect((await fixture.evenkeel("alerts", "--json")).out).toContain('"weekly"');

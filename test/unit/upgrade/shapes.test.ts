@@ -3,12 +3,10 @@ import { buildMemberConfig, listPolledMembers } from "../../../main/monitor/gath
 import { openFixture } from "./fixture";
 
 it("reads no statement of a cluster that an earlier release saved, until the user agrees", async () => {
-  const { evenkeel, readJson, write } = openFixture("3-9f25ed58");
+  const { evenkeel, readJson, readRecord, write } = openFixture("3-9f25ed58");
   const [{ name }] = readJson("inventory.json");
   const isRead = () =>
-    listPolledMembers(readJson("inventory.json")[0]).some(
-      (one) => buildMemberConfig({ settings: {} }, one).readsShapes,
-    );
+    listPolledMembers(readRecord("inventory")[0]).some((one) => buildMemberConfig({ settings: {} }, one).readsShapes);
   expect((await evenkeel("shapes")).out).toContain("may Evenkeel read statements");
   expect((await evenkeel("shapes", "set", name, "yes")).code).toBe(3);
   expect(isRead()).toBe(false);

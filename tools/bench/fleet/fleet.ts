@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { groupBy } from "../../../contract/logic/lists";
 import type { Cluster } from "../../../contract/model/inventory";
-import { writeFileAtomically } from "../../../main/store/durable-file";
 import { startLab, type Lab } from "../../lab/start-lab";
 import { discoverCluster, isHealthy, startBuiltWatch, waitUntil, type BuiltWatch } from "../built-watch";
 import type { Build } from "../earlier-build";
 import { printTable } from "../measure";
 import { nameRealHosts, nameReplayedHosts, prepareHosts } from "./host-names";
 import { measureOverload } from "./overload";
+import { writeRecord } from "../../lab/saved-state";
 
 /** Each engine with a host to discover it from. The last is saved only once, because it is made to fail. */
 const seeds = { postgresql: "p1", etcd: "e1", "redis-replication": "g1", patroni: "t1" };
@@ -98,7 +98,7 @@ export function copyCluster(cluster: Cluster, at: number): Cluster {
 async function addInBatches(watch: BuiltWatch, clusters: readonly Cluster[]): Promise<void> {
   while (watch.levels.size < clusters.length) {
     const saved = clusters.slice(0, watch.levels.size + clustersPerBatch);
-    writeFileAtomically(join(watch.directory, "inventory.json"), JSON.stringify(saved));
+    writeRecord(watch.directory, "inventory", saved);
     await watch.ask("status:read", { cluster: "victim", polls: "never" });
     await waitUntil("the first polls", () => watch.levels.size === saved.length);
     if (

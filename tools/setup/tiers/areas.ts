@@ -41,7 +41,7 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^main\/probe\//, ["engines", "core", "probe"]],
   [/^main\/ssh\//, ["ssh", "core", "probe", "import", "app", ...featureAreas]],
   [/^main\/(import|files)\//, ["import", "app"]],
-  [/^main\/(cli|acceptance|alerts|attach|config|incidents|report|store)\//, ["core", "app"]],
+  [/^main\/(cli|acceptance|alerts|attach|config|incidents|migrations|report|store)\//, ["core", "app"]],
   [/^main\/electron\//, ["app", "packaging"]],
   [/^(renderer|preload|tools\/(demo|gallery))\//, ["app"]],
   [/^packaging\/|^electron-builder\.yml$/, ["packaging"]],

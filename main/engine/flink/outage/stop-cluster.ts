@@ -128,7 +128,8 @@ function buildJobStop(context: PlanContext, job: RememberedJob, directory: strin
     countHeldSlots(context, job),
   );
   return {
-    title: createMessage("flink/step.stop-job", { name: job.name, directory, savesJob: job.id }),
+    title: createMessage("flink/step.stop-job", { name: job.name, directory }),
+    task: { kind: "save-job", job: job.id },
     node: requireEndpoint(context.snapshot).node,
     effect: { ...effect, prerequisites: resumption.flatMap((step) => step.effect.prerequisites ?? []) },
     changes: true,

@@ -44,7 +44,7 @@ import {
 import { buildTimelineSwitchesScript, parseTimelineSwitches, type TimelineSwitch } from "../history/timeline-switches";
 import { buildWalTimelineScript, parseWalTimeline } from "../history/wal-timeline";
 import { findHostDataDirectory, translateContainerPathToHost, isInContainer } from "../tools";
-import { normalizeMemberConfig, buildPostgresLogin, type PostgresqlMemberConfig } from "../settings";
+import { buildPostgresLogin, type PostgresqlMemberConfig } from "../settings";
 import {
   buildTimelineHistoryScript,
   buildLivenessScript,
@@ -412,8 +412,7 @@ export interface PostgresqlProbes
   readonly managers: Probe<readonly string[]>;
 }
 
-export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): PostgresqlProbes {
-  const memberConfig = normalizeMemberConfig(storedConfig);
+export function createPostgresqlProbes(memberConfig: PostgresqlMemberConfig): PostgresqlProbes {
   const { control, port, socketPort, configFile, fileAccount } = memberConfig.settings;
   const dataDirectory = findHostDataDirectory(memberConfig);
   const asAccount = fileAccount === "" ? {} : { runAs: fileAccount };
@@ -431,7 +430,7 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
   return {
     state: sql(serverStateSql, parseServerState),
     replication: { ...sql(replicationSql, parseConnectedReplicas), reuse: reuseWhileEmpty("postgresql", "hasSenders") },
-    ...createActivityProbes("postgresql", login, storedConfig.readsShapes),
+    ...createActivityProbes("postgresql", login, memberConfig.readsShapes),
     ...createSharedPostgresProbes("postgresql", login, dataDirectory, fileAccount),
     sizes: sql(databaseSizeSql, parseDatabaseSize, sizesIntervalMs),
     replay: {

@@ -1,7 +1,7 @@
 import type { RedisLogin } from "../../../probe/probe";
 import type { SettingFields, MemberConfig } from "../../api/member";
 import { getTlsOptions, tlsSettings } from "../network/tls";
-import { parseServiceControl, serializeServiceControl, type ServiceControl } from "../control/service-control";
+import { parseServiceControl, type ServiceControl } from "../control/service-control";
 import { findContainer } from "../control/container";
 
 /** The settings common to all Redis servers and sentinels, filled in by discovery. */
@@ -65,20 +65,4 @@ export function getRedisListenPort(memberConfig: RedisServerConfig): number {
   return (
     findContainer(getRedisServiceControl(memberConfig))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port
   );
-}
-
-/**
- * Repairs the start command that earlier Evenkeel releases saved for a manually started server, by changing its working
- * directory from `/` to the data directory. With `dir ./` in its configuration, a server started in `/` would not find
- * its data.
- */
-export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberConfig: S): S {
-  const control = getRedisServiceControl(memberConfig);
-  const { settings } = memberConfig;
-  if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/")
-    return memberConfig;
-  const needsMode = "kind" in settings && settings.kind === "sentinel" && !control.argv[0].endsWith("-sentinel");
-  const argv = [...control.argv, ...(needsMode ? ["--sentinel"] : [])] as const;
-  const repaired = serializeServiceControl({ ...control, argv, workingDirectory: settings.dataDirectory });
-  return { ...memberConfig, settings: { ...settings, control: repaired } };
 }

@@ -11,6 +11,7 @@ import { connectToJournalHolder } from "../../../../main/cli/remote-core";
 import { startFleetSshd, writeFleetSshConfig } from "../../../../tools/bench/watched-fleet";
 import { findFreePort } from "../../../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../../../tools/lab/redis-process";
+import { writeRecord } from "../../../../tools/lab/saved-state";
 
 const run = promisify(execFile);
 const versions = [22, 24, 26];
@@ -65,7 +66,7 @@ describe.runIf(canRun)("other runtimes", () => {
 
   function createData(): string {
     const data = mkdtempSync(join(directory, "data-"));
-    writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster]));
+    writeRecord(data, "inventory", [cluster]);
     return data;
   }
 

@@ -199,7 +199,6 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
       leases: { ...fakeLeases, resume: () => Promise.resolve(fakeLease) },
       explainReadOnly: () => null,
       getEngineForCluster: () => ({ id: engine.id, open: (use) => use(engine) }),
-      serversOn: () => [],
       getCluster: () => cluster,
       reachedAs: (_cluster, node) => Promise.resolve({ way: node, isOpen: true }),
       announce: () => undefined,

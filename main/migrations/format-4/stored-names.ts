@@ -1,9 +1,10 @@
-// Released versions stored findings, roles, runs and assessments without traits, so their meaning is read from their names.
-// This file is closed: an engine declares the traits of whatever it adds.
-import type { FindingKind } from "../model/health";
-import type { Trait } from "../model/traits";
+// The first releases stored findings, roles, runs and assessments without traits, so their meaning is read from their names.
+import type { FindingKind } from "../../../contract/model/health";
+import type { Trait } from "../../../contract/model/traits";
 
-const storedPatterns: Readonly<Partial<Record<Trait, RegExp>>> = {
+type Patterns = Readonly<Partial<Record<Trait, RegExp>>>;
+
+const finding: Patterns = {
   "split-brain":
     /\/(?:Two(?:Leaders|Primaries|Active\w+)|ServesAlone|ClusterSplit|WriterOutsideCluster|SplitView|SeveralMasters)$/,
   "run-effect": new RegExp(
@@ -16,13 +17,17 @@ const storedPatterns: Readonly<Partial<Record<Trait, RegExp>>> = {
       "^etcd/MemberBehind$|^zookeeper/ServerBehind$",
     ].join("|"),
   ),
+};
 
+const role: Patterns = {
   leads: /\/role\.(?:primary|(?:combined-|standby-)?leader|master|active)$/,
   replica: /\/role\.(?:standby|replica)$/,
   stopped: /\/role\.stopped$/,
   hung: /\/role\.hung$/,
   plain: /\/role\.running$/,
+};
 
+const recovery: Patterns = {
   failover:
     /(?<!^hdfs|^redis-cluster|^redis-sentinel)\/failover$|\/(?:failover-.+|forced-failover|take-?over|(?:make|force)-active)$/,
   switchover: /\/(?:switchover|move-leader(?:ship)?)$|^(?:hdfs|yarn|spark|redis-cluster|redis-sentinel)\/failover$/,
@@ -39,7 +44,10 @@ const storedPatterns: Readonly<Partial<Record<Trait, RegExp>>> = {
   "resumes-jobs": /\/resume-jobs$/,
   "moves-data": /^kafka\/(?:spread-partitions|empty-broker|relieve-broker)$|^redis-cluster\/rebalance-/,
   "removes-throttle": /\/remove-throttle$/,
+};
 
+/** For metrics, tables, columns and tolerances. */
+const other: Patterns = {
   lag: /\/figure\.lag/,
   "lag-bytes": /\/figure\.lagBytes$|^patroni\/figure\.lag$/,
   "lag-time": /^(?:postgresql|mysql)\/figure\.lagTime$/,
@@ -90,8 +98,10 @@ const storedPatterns: Readonly<Partial<Record<Trait, RegExp>>> = {
   "no-data": /^(?:flink|spark|yarn)\/title$/,
 };
 
-export function isStoredWithTrait(code: string, trait: Trait): boolean {
-  return storedPatterns[trait]?.test(code) ?? false;
+const patterns = { finding, role, recovery, other };
+
+export function listStoredTraits(code: string, of: keyof typeof patterns): string[] {
+  return Object.entries(patterns[of]).flatMap(([trait, pattern]) => (pattern.test(code) ? trait : []));
 }
 
 export function inferStoredKind(code: string): FindingKind {

@@ -1,22 +1,16 @@
-// Earlier versions did not store what explained a finding or an outage, so for their history it is inferred from the runs.
-// This file is closed: `main/problems` judges every poll, and the history keeps its verdict.
-import type { Finding } from "../model/health";
-import type { EventActivePeriod, EventHistory } from "../model/history/event-history";
-import type { RunRecord } from "../model/recovery";
-import { actsOnMember, listStepsInEffect, settleMs } from "./run-effects";
-import { getFindingKind, hasFindingTrait, hasRecoveryTrait, isLeaderChange } from "./traits";
+// The rules by which the first releases judged their history: whether a run explains a finding or an outage.
+import { actsOnMember, listStepsInEffect, settleMs } from "../../../contract/logic/run-effects";
+import { hasFindingTrait, hasRecoveryTrait, isLeaderChange } from "../../../contract/logic/traits";
+import type { Finding } from "../../../contract/model/health";
+import type { EventActivePeriod, EventHistory } from "../../../contract/model/history/event-history";
+import { maxRunMs } from "../../../contract/model/history/period";
+import type { RunRecord } from "../../../contract/model/recovery";
 
 type EndedInterval = Omit<EventActivePeriod, "told">;
 type Outage = EndedInterval & { readonly runs: readonly RunRecord[] };
 
 /** A state that lasted longer than this during a run was reported, even if a step began it. */
 const maxHeldMs = 10 * 60_000;
-
-/**
- * The longest time after its start for which a run can count as the cause of an outage. A run that was abandoned or had
- * an unknown outcome may be closed days later, and must not be blamed for every outage in between.
- */
-export const maxRunMs = 6 * 3_600_000;
 
 /** Returns true for an intermediate state of a recovery. A state that outlasted the recovery is a problem of its own. */
 export function wasRunSideEffect(
@@ -44,15 +38,15 @@ function hasCaused(run: RunRecord, finding: Finding, fromMs: number): boolean {
   const isOnMember = "member" in subject && steps.some((step) => actsOnMember(step, subject.member));
   const isRunEffect = hasFindingTrait(finding, "run-effect");
   const isUnread = level === "unknown" && subject.kind === "member" && explainedBy === null && !isRunEffect;
-  if (getFindingKind(finding) === "stopped" || isUnread) return isOnMember;
+  if (finding.kind === "stopped" || isUnread) return isOnMember;
   if (steps.length === 0) return false;
   if (hasFindingTrait(finding, "absence-effect")) return true;
   return isRunEffect && (subject.kind !== "member" || isOnMember || isLeaderChange(run));
 }
 
 /** A run qualifies if an operator approved it before the outage, it succeeded, and the outage ended with it. */
-export function wasOutageOfRun({ episodes }: Pick<EventHistory, "episodes">, outage: Outage): boolean {
-  return outage.runs.some((run) => {
+export function findRunOfOutage({ episodes }: Pick<EventHistory, "episodes">, outage: Outage): RunRecord | undefined {
+  return outage.runs.find((run) => {
     if (run.rehearsal !== undefined) return isPartOfRehearsal(outage, run);
     const { state, isAutomatic, approvedAt, endedAt } = run;
     if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;

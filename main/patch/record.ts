@@ -1,11 +1,9 @@
-// Keeps each patch with all that continuing it needs. Only the process that holds the journal writes it.
+// The record of a patch, with all that continuing it needs.
 import { z } from "zod";
 import { noteSchema } from "../../contract/model/operation";
 import { patchRunSchema } from "../../contract/model/patch";
-import type { LocalServices } from "../services";
-import { openJsonDocument } from "../store/durable-file";
+import { operationRecordSchema } from "../operation/record";
 import type { SecondHalf } from "./stop-servers";
-import { isActive, isUnfinished } from "../../contract/logic/operation";
 
 const memberSchema = z.object({ clusterId: z.string(), member: z.string() });
 
@@ -20,7 +18,9 @@ const secondHalfSchema = z.looseObject({
   afterStart: z.array(stepSchema),
 }) as unknown as z.ZodType<SecondHalf>;
 
-const storedPatchSchema = patchRunSchema.extend({
+export const storedPatchSchema = operationRecordSchema.extend({
+  ...patchRunSchema.pick({ work: true, waves: true, hosts: true, leftOut: true, interruptions: true, remains: true })
+    .shape,
   limits: z.object({
     harms: z.array(z.string()),
     outages: z.array(z.object({ node: z.string(), clusterId: z.string() })),
@@ -71,30 +71,4 @@ export function listApprovedOutages({ limits }: StoredPatch, nodes: readonly str
 /** Returns the hosts that Evenkeel cannot reach while these are down. */
 export function listHostsBehind({ limits }: StoredPatch, nodes: readonly string[]): readonly string[] {
   return (limits.jumps ?? []).filter(({ node }) => nodes.includes(node)).flatMap(({ hosts }) => hosts);
-}
-
-export interface PatchStore {
-  /** Oldest first. */
-  list(): readonly StoredPatch[];
-  save(patch: StoredPatch): Promise<void>;
-}
-
-const maxEndedCount = 30;
-
-export function openPatchStore({ getDataPath, corruptionHandling }: LocalServices): PatchStore {
-  const document = openJsonDocument(getDataPath("patches.json"), z.array(storedPatchSchema), [], corruptionHandling);
-  return {
-    list: () => document.read(),
-    save: async (patch) => {
-      await document.update((all) =>
-        prune([...all.filter((one) => one.patchId !== patch.patchId), structuredClone(patch)]),
-      );
-    },
-  };
-}
-
-function prune(all: readonly StoredPatch[]): StoredPatch[] {
-  const sorted = all.toSorted((one, other) => one.approvedAt - other.approvedAt);
-  const oldest = sorted.filter((one) => !isActive(one) && !isUnfinished(one) && !one.isOwing).slice(0, -maxEndedCount);
-  return sorted.filter((one) => !oldest.includes(one));
 }
