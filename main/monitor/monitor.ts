@@ -4,7 +4,7 @@ import { shouldRepollToConfirmFindings } from "../../contract/logic/findings";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import type { ProbeResultWithRawResponse } from "../probe/probe";
-import type { ClusterObserver } from "../recovery/ports";
+import type { ClusterObserver } from "./observer";
 import { wasHostBusy } from "./busy-hosts";
 import { pollClusterMembers, type ClusterPollResults } from "./gather";
 import { startLivenessMonitor } from "./liveness";

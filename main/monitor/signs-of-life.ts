@@ -8,9 +8,16 @@ import { listHostAddressesScript, parseAddresses } from "../engine/shared/networ
 import { isLocalOnlyAddress } from "../engine/shared/network/loopback";
 import { formatHostAndPort, type ConnectionOutcome } from "../probe/parse/connection-outcomes";
 import { testConnection } from "../probe/test-connections";
-import type { OffClaim } from "../recovery/plan/attested-hosts";
 import type { HostSshClient, SshConnectionPool } from "../ssh/access";
 import { buildMemberConfig } from "./gather";
+
+export interface OffClaim {
+  readonly nodes: readonly string[];
+  /** Set if their data is given up. It is then not enough that their servers are stopped. */
+  readonly givesUpData?: boolean;
+  /** The connections that the other members are known to make. */
+  readonly links?: readonly ReplicationConnection[];
+}
 
 export interface ServerAddress {
   readonly host: string;

@@ -3,23 +3,7 @@ import type { PlanStep, Plan, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../engine/api/recovery";
 import type { HostCheckResult } from "../engine/api/start-checks";
-import type { Engine } from "../engine/api/engine";
-import type { SettingFields } from "../engine/api/member";
-import type { Probe, Probes, Reading } from "../probe/probe";
-
-/** The result of one poll of a whole cluster, with no data reused from earlier polls. */
-export interface FreshClusterSnapshot<S> {
-  readonly snapshot: S;
-  /** The local wall-clock time at which the oldest data in this snapshot was collected. */
-  readonly takenAt: number;
-}
-
-export interface ClusterObserver {
-  observe<F extends SettingFields, P extends Probes, S>(
-    engine: Engine<F, P, S>,
-    cluster: Cluster,
-  ): Promise<FreshClusterSnapshot<S>>;
-}
+import type { Probe, Reading } from "../probe/probe";
 
 /** The outcome of sending a change to a node. */
 export type StepOutcome =

@@ -1,7 +1,7 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { AnyEngine } from "../engine/api/engine";
 import type { OperationDeps } from "../operation/execution";
-import type { ClusterObserver } from "../recovery/ports";
+import type { ClusterObserver } from "../monitor/observer";
 import type { SamplingDeps } from "../client-check/interruption/sampled-run";
 import type { ClusterState } from "./compare";
 import type { ServiceSampler } from "../client-check/interruption/measure";

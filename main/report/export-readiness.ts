@@ -12,7 +12,6 @@ import type { ClusterReadiness, Readiness } from "../../contract/model/readiness
 import { catalogues } from "../catalogue";
 import { findCaller, getOperatorName } from "../ipc/caller";
 import { RequestError } from "../ipc/dispatch";
-import type { ReadinessChecker } from "../readiness/checker";
 import type { Services } from "../services";
 import { writeFileAtomically } from "../store/write-file";
 import { anonymiseReadinessReport } from "./anonymise";
@@ -21,7 +20,13 @@ import { requirePdfPrinter } from "./pdf-printer";
 import { formatReadinessCsv, formatReadinessMarkdown } from "./readiness/document";
 
 export interface ReadinessSource {
-  readonly readiness: Pick<ReadinessChecker, "read" | "check">;
+  readonly readiness: {
+    read(clusterIds?: readonly string[]): Readiness;
+    check(request: {
+      readonly clusterIds?: readonly string[] | undefined;
+      readonly maxAgeMs: number;
+    }): Promise<Readiness>;
+  };
 }
 
 /** The export shows what the page has just shown, without checking again. */

@@ -3,7 +3,6 @@ import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Engine } from "../engine/api/engine";
 import type { Monitor } from "../monitor/monitor";
-import type { RecoveryRunner } from "../recovery/runner";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
 import { findEngine } from "../engine/find-engine";
 import type { LocalServices, Services } from "../services";
@@ -17,7 +16,7 @@ export interface ComparisonDeps
     Pick<Services, "log"> {
   readonly comparisons: ComparisonStore;
   readonly monitor: Monitor;
-  readonly runner: Pick<RecoveryRunner, "isRecoveryActive">;
+  readonly runner: { isRecoveryActive(clusterId: string): boolean };
 }
 
 type ComparedEngine<S> = Pick<Engine<never, never, S>, "comparison" | "health" | "versions">;

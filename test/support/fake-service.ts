@@ -9,7 +9,8 @@ import {
 } from "../../main/engine/api/recovery";
 import type { SettingFields } from "../../main/engine/api/member";
 import type { Probes } from "../../main/probe/probe";
-import type { ClusterObserver, StepOutcome, RecoveryStepExecutor } from "../../main/recovery/ports";
+import type { StepOutcome, RecoveryStepExecutor } from "../../main/recovery/ports";
+import type { ClusterObserver } from "../../main/monitor/observer";
 import type { FakeClock } from "./fake-clock";
 import { emptyEngineDefaults } from "./empty-engine";
 import type { PlanEffect } from "../../contract/model/plan-effects";

@@ -8,7 +8,7 @@ import type { ReplicaPosition } from "../../engine/api/data-position";
 import type { Condition } from "../../engine/api/recovery";
 import type { ReplicationConnection, SettingFields } from "../../engine/api/member";
 import type { Probes } from "../../probe/probe";
-import type { ClusterObserver } from "../ports";
+import type { ClusterObserver } from "../../monitor/observer";
 import { RecoveryError } from "../recovery-error";
 import type { PollFreshnessChecker } from "./freshness";
 import { describeSuccessfulRun } from "./success-verdict";

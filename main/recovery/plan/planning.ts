@@ -52,7 +52,8 @@ import { isSalvageStep } from "../../../contract/logic/salvage";
 import { listResumeData } from "./resume-data";
 import { preferredSuccessorOption } from "../../engine/api/recovery";
 import { describeHandover } from "./handover";
-import { describeOffClaim, type OffClaim } from "./attested-hosts";
+import { describeOffClaim } from "./attested-hosts";
+import type { OffClaim } from "../../monitor/signs-of-life";
 import { bindToEngine, type ComposedRecovery } from "./composed";
 
 /**
