@@ -51,9 +51,9 @@ export default defineConfig({
     plugins: [withoutNativeHelpers, inlineScripts, completeLicences],
     build: bundle(
       {
-        index: resolve("main/electron/index.ts"),
-        "core-process": resolve("main/core/process.ts"),
-        cli: resolve("main/cli/index.ts"),
+        index: resolve("main/app/electron/index.ts"),
+        "core-process": resolve("main/app/core/process.ts"),
+        cli: resolve("main/app/cli/index.ts"),
       },
       "main",
     ),

@@ -1,6 +1,6 @@
 import type { Catalogue, Language } from "../contract/i18n/message";
-import type { AnyEngine } from "./engine/api/engine";
-import { hostMonitoringEngine, listLoadedEngines, loadEngines } from "./engine/registry";
+import type { AnyEngine } from "./engines/api/engine";
+import { hostMonitoringEngine, listLoadedEngines, loadEngines } from "./engines/registry";
 import { commonMessages } from "./common-messages";
 
 const merged = new Map<Language, { readonly engines: readonly AnyEngine[]; readonly messages: Catalogue }>();

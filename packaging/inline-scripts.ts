@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "vite";
-import { loadScript } from "../main/ssh/script";
+import { loadScript } from "../main/remote/ssh/script";
 
 export const scriptCall = /loadScript\(\s*new URL\(\s*"([^"]+)",\s*import\.meta\.url,?\s*\),?\s*\)/g;
 const styleCall = /readFileSync\(new URL\("([^"]+\.css)", import\.meta\.url\), "utf8"\)/g;

@@ -1,4 +1,4 @@
-// Reads the problems of an assessment. It decides nothing: `main/problems` has.
+// Reads the problems of an assessment. It decides nothing: `main/monitor/problems` has.
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
 import type { Finding, FindingIdentity } from "../model/health";

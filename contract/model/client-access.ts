@@ -1,4 +1,4 @@
-// What an engine says about the logins of its clients. `main/client-check/logins` judges it for the leaders.
+// What an engine says about the logins of its clients. `main/recovery/client-check/logins` judges it for the leaders.
 import type { MessageCode } from "../i18n/message";
 
 export interface ClientAccess {

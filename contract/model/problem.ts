@@ -1,4 +1,4 @@
-// One thing that is wrong with a cluster. `main/problems` builds it, and everything else quotes it.
+// One thing that is wrong with a cluster. `main/monitor/problems` builds it, and everything else quotes it.
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 import { findingIdentitySchema, healthLevelSchema, serviceSchema } from "./health";

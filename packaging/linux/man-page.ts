@@ -1,5 +1,5 @@
-import { describeOption, globalOptions, optionDefinitions } from "../../main/cli/definition";
-import type { CommandDefinition, OptionDefinition, OptionName } from "../../main/cli/definition";
+import { describeOption, globalOptions, optionDefinitions } from "../../main/app/cli/definition";
+import type { CommandDefinition, OptionDefinition, OptionName } from "../../main/app/cli/definition";
 
 /** Builds evenkeel(1) from the command definitions and English messages that `--help` uses. */
 export function buildManPage(

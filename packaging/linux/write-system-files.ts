@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { commandRegistry } from "../../main/cli/registry";
+import { commandRegistry } from "../../main/app/cli/registry";
 import { commonMessages } from "../../main/common-messages";
 import { version } from "../../package.json";
 import { buildManPage } from "./man-page";

@@ -20,7 +20,7 @@ import { startBuiltWatch } from "../../tools/bench/built-watch";
 import { startFleetSshd, writeFleetSshConfig } from "../../tools/bench/watched-fleet";
 import { findFreePort } from "../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../tools/lab/redis-process";
-import { startMailServer } from "../unit/alerts/mail-server";
+import { startMailServer } from "../unit/reporting/alerts/mail-server";
 import { writeRecord, readRecord } from "../../tools/lab/saved-state";
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-built-"));
@@ -88,7 +88,7 @@ it("a core that may run for long has loaded every chunk that it can need", () =>
 });
 
 it("each engine can be loaded without the others", () => {
-  const ids = readdirSync("main/engine").filter((id) => id !== "linux" && existsSync(`main/engine/${id}/index.ts`));
+  const ids = readdirSync("main/engines").filter((id) => id !== "linux" && existsSync(`main/engines/${id}/index.ts`));
   const failures = ids.flatMap((id) => {
     const chunk = listChunks().find((name) => new RegExp(`^${id}-[\\w-]{8}\\.cjs$`).test(name));
     return spawnSync(process.execPath, [`out/main/${chunk}`], { encoding: "utf8" }).stderr || [];

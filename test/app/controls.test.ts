@@ -2,7 +2,7 @@ import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
 import { includesRole, requestRoles } from "../../contract/ipc/roles";
 import { defaultPreferences } from "../../contract/model/preferences";
-import { pickSharedPreferences } from "../../main/core/attached-window";
+import { pickSharedPreferences } from "../../main/app/core/attached-window";
 import { clusterPages } from "../../renderer/state/route";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
 import { platformOptions } from "../../tools/gallery/screenshots";

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { cpSync, readdirSync, rmSync, watch } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { migrateDataDirectory } from "../../main/migrations";
-import { verifyJournal } from "../../main/recovery/journal/journal-segments";
-import { loadSqlite } from "../../main/store/sqlite-driver";
+import { migrateDataDirectory } from "../../main/base/migrations";
+import { verifyJournal } from "../../main/recovery/runner/journal/journal-segments";
+import { loadSqlite } from "../../main/base/store/sqlite-driver";
 import { readRecord } from "../../tools/lab/saved-state";
-import { openFixture, releases } from "../unit/upgrade/fixture";
+import { openFixture, releases } from "../unit/base/migrations/fixture";
 
 const [directoryCount, roundsPerDirectory] = [25, 8];
 

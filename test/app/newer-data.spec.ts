@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { currentFormatVersion } from "../../main/files/format-version";
+import { currentFormatVersion } from "../../main/base/files/format-version";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 for (const command of [[], ["list"]])

@@ -2,7 +2,7 @@ import type { Page } from "@playwright/test";
 import { expect as expectPage } from "@playwright/test";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { buildClusterSummary } from "../../main/inventory/summary";
+import { buildClusterSummary } from "../../main/fleet/inventory/summary";
 import { formatDatetimeLocalValue } from "../../renderer/charts/time-model";
 import type { ClusterPage as Tab } from "../../renderer/state/route";
 import {

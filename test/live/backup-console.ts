@@ -1,5 +1,5 @@
 import type { BackupSourceSettings } from "../../contract/model/backups";
-import { runCommand } from "../../main/cli/command";
+import { runCommand } from "../../main/app/cli/command";
 import type { LabConsole } from "../../tools/lab/console";
 import type { Lab } from "../../tools/lab/start-lab";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Assessment } from "../../contract/model/assessment";
-import { getMetricNumber } from "../../main/engine/shared/views/metric-values";
+import { getMetricNumber } from "../../main/engines/shared/views/metric-values";
 import { queryCassandra, waitForSchemaAgreement } from "../../tools/lab/cassandra-client";
 import { createCertificateAuthority, type CertificateFiles } from "../../tools/lab/certificates";
 import type { Lab } from "../../tools/lab/start-lab";

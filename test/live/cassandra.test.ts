@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
-import { cassandra } from "../../main/engine/cassandra";
+import { cassandra } from "../../main/engines/cassandra";
 import { listOfferedActions } from "../support/altered";
 import type { CertificateFiles } from "../../tools/lab/certificates";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { createInstallation } from "../../tools/lab/installation";
 import { checkLabRequirements, startLab } from "../../tools/lab/start-lab";
-import { startReceiver } from "../unit/alerts/receiver";
+import { startReceiver } from "../unit/reporting/alerts/receiver";
 
 const patient = { timeout: 90_000, interval: 1_000 };
 /** Long enough for two polls. */

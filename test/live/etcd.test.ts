@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { etcd } from "../../main/engine/etcd";
+import { etcd } from "../../main/engines/etcd";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import {

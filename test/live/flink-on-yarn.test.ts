@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
 import type { Assessment } from "../../contract/model/assessment";
-import { flink } from "../../main/engine/flink";
+import { flink } from "../../main/engines/flink";
 import { flinkVersions } from "../../tools/lab/clusters/flink-host";
 import {
   buildFlinkCommandScript,

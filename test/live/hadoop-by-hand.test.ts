@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hdfs } from "../../main/engine/hdfs";
+import { hdfs } from "../../main/engines/hdfs";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { hbase } from "../../main/engine/hbase";
+import { hbase } from "../../main/engines/hbase";
 import { buildHbaseClientScript, startHbaseWriter } from "../../tools/lab/clusters/hbase";
 import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hdfs } from "../../main/engine/hdfs";
+import { hdfs } from "../../main/engines/hdfs";
 import { openLabConsole, summarizeFindings, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";
 import { listOffered } from "./hdfs/cluster";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { hdfs } from "../../main/engine/hdfs";
+import { hdfs } from "../../main/engines/hdfs";
 import { hdfsKeytab } from "../../tools/lab/clusters/hdfs-kerberos";
 import { openLabConsole, summarizeFindings, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";

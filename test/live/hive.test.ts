@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { hive } from "../../main/engine/hive";
+import { hive } from "../../main/engines/hive";
 import { buildHiveSqlScript } from "../../tools/lab/clusters/hive";
 import { buildMysqlCommand } from "../../tools/lab/clusters/mysql-host";
 import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";

@@ -1,9 +1,9 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { formatPartitionName } from "../../main/engine/kafka/readings/parsers";
-import type { KafkaMessageFields, KafkaRequestName } from "../../main/probe/wire/kafka/codec";
-import { openKafkaSession } from "../../main/probe/wire/kafka/session";
-import { encodeBatch, noProducer, type Producer } from "../../main/probe/parse/kafka-records";
+import { formatPartitionName } from "../../main/engines/kafka/readings/parsers";
+import type { KafkaMessageFields, KafkaRequestName } from "../../main/remote/probe/wire/kafka/codec";
+import { openKafkaSession } from "../../main/remote/probe/wire/kafka/session";
+import { encodeBatch, noProducer, type Producer } from "../../main/remote/probe/parse/kafka-records";
 
 /**
  * A low-level producer that can leave transactions open, unlike client libraries. Each call performs one step, and

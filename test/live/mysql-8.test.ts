@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { mysqlLogs } from "../../main/engine/mysql/logs";
-import { buildLogQueries } from "../../main/logs/log-queries";
-import { quoteShellArgs } from "../../main/ssh/quote";
+import { mysqlLogs } from "../../main/engines/mysql/logs";
+import { buildLogQueries } from "../../main/monitor/logs/log-queries";
+import { quoteShellArgs } from "../../main/remote/ssh/quote";
 import { mysqlOptionFile } from "../../tools/lab/clusters/mysql";
 import { buildInsertRowsSql, mysqlLogins } from "../../tools/lab/clusters/mysql-host";
 import { openLabConsole } from "../../tools/lab/console";

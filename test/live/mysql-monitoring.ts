@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/model/assessment";
-import { mysql } from "../../main/engine/mysql";
+import { mysql } from "../../main/engines/mysql";
 import { buildMysqlCommand } from "../../tools/lab/clusters/mysql-host";
 import { openLabConsole, runAllCleanups, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 import { startLab, type Lab } from "../../tools/lab/start-lab";

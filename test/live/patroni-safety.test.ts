@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { patroni } from "../../main/engine/patroni";
+import { patroni } from "../../main/engines/postgresql/patroni";
 import { summarizeFindings, summarizeRun } from "../../tools/lab/console";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { console, lab, others, useCluster, waitForHealthyLeader } from "./patroni/cluster";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { postgresql } from "../../main/engine/postgresql";
+import { postgresql } from "../../main/engines/postgresql/replication";
 import { summarizeFindings, summarizeRun } from "../../tools/lab/console";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import {

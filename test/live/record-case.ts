@@ -1,4 +1,4 @@
-import type { AnyEngine } from "../../main/engine/api/engine";
+import type { AnyEngine } from "../../main/engines/api/engine";
 import { shouldRecordCase, openRecorder, type RecordOptions } from "../../tools/record/recorder";
 import type { Lab } from "../../tools/lab/start-lab";
 import type { LabConsole } from "../../tools/lab/console";

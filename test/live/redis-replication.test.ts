@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findSavedWrites } from "../../contract/logic/saved-writes";
 import type { Assessment } from "../../contract/model/assessment";
-import { redisReplicationEngine } from "../../main/engine/redis-replication";
+import { redisReplicationEngine } from "../../main/engines/redis/replication";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import {

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { findSavedWrites } from "../../contract/logic/saved-writes";
 import type { Assessment } from "../../contract/model/assessment";
-import { redisSentinelEngine } from "../../main/engine/redis-sentinel";
+import { redisSentinelEngine } from "../../main/engines/redis/sentinel";
 import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";

@@ -1,10 +1,10 @@
 // A routine poll keeps readings behind signs of change. Each change below must show in the very next one.
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
-import type { AnyEngine } from "../../main/engine/api/engine";
-import { mysql } from "../../main/engine/mysql";
-import { postgresql } from "../../main/engine/postgresql";
-import { pollClusterMembers } from "../../main/monitor/gather";
+import type { AnyEngine } from "../../main/engines/api/engine";
+import { mysql } from "../../main/engines/mysql";
+import { postgresql } from "../../main/engines/postgresql/replication";
+import { pollClusterMembers } from "../../main/fleet/inventory/gather";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { openProbeClient } from "../../tools/record/recorder";
 import { startDedicatedCluster } from "./own-cluster";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { yarn } from "../../main/engine/yarn";
+import { yarn } from "../../main/engines/yarn";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import {

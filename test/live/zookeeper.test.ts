@@ -2,8 +2,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import { selectExitCauseLines } from "../../contract/logic/exit-cause";
 import type { Assessment } from "../../contract/model/assessment";
-import { buildExitReasonCommand, parseExitReason } from "../../main/engine/shared/process/exit-reason";
-import { zookeeper } from "../../main/engine/zookeeper";
+import { buildExitReasonCommand, parseExitReason } from "../../main/engines/shared/process/exit-reason";
+import { zookeeper } from "../../main/engines/zookeeper";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import {

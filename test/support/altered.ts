@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import { engines } from "../../tools/setup/all-engines";
-import type { Reading } from "../../main/probe/probe";
+import type { Reading } from "../../main/remote/probe/probe";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";
 import { assessCase, assessMembers } from "../../tools/record/evaluate-case";
 import { listOrdinaryOffers } from "./whole-cluster";

@@ -1,4 +1,4 @@
-import type { Clock } from "../../main/clock";
+import type { Clock } from "../../main/base/clock";
 
 /** A clock that advances only when the test advances it or calls `pause`. */
 export interface FakeClock extends Clock {

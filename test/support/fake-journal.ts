@@ -1,7 +1,7 @@
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
-import type { Journal } from "../../main/recovery/journal/journal";
-import { RecoveryError } from "../../main/recovery/recovery-error";
+import type { Journal } from "../../main/recovery/runner/journal/journal";
+import { RecoveryError } from "../../main/recovery/runner/recovery-error";
 
 /** Simulates `kill -9`: the simulated process runs nothing after this error is thrown. */
 export class SimulatedCrashError extends Error {}

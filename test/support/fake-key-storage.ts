@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
 import type { KeyStorageState } from "../../contract/model/ssh/secrets";
-import type { KeyStorage } from "../../main/store/secrets";
+import type { KeyStorage } from "../../main/base/store/secrets";
 
 /** Creates a key storage for the named owner. A storage with a different owner cannot decrypt its data. */
 export function createFakeKeyStorage(owner: string): KeyStorage & { is: KeyStorageState } {

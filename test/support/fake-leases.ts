@@ -1,5 +1,5 @@
 import { createMessage } from "../../contract/i18n/message";
-import type { Lease, LeaseManager } from "../../main/recovery/ports";
+import type { Lease, LeaseManager } from "../../main/recovery/runner/ports";
 
 export const fakeLease: Lease = {
   id: "lease",

@@ -1,21 +1,21 @@
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { defineEngine, type AnyEngine } from "../../main/engine/api/engine";
+import { defineEngine, type AnyEngine } from "../../main/engines/api/engine";
 import {
   createConditionEvaluator,
   type Condition,
   type RecoveryStepCommand,
   type Step,
-} from "../../main/engine/api/recovery";
-import type { SettingFields } from "../../main/engine/api/member";
-import type { Probes } from "../../main/probe/probe";
-import type { StepOutcome, RecoveryStepExecutor } from "../../main/recovery/ports";
-import type { ClusterObserver } from "../../main/monitor/observer";
+} from "../../main/engines/api/recovery";
+import type { SettingFields } from "../../main/engines/api/member";
+import type { Probes } from "../../main/remote/probe/probe";
+import type { StepOutcome, RecoveryStepExecutor } from "../../main/recovery/runner/ports";
+import type { ClusterObserver } from "../../main/monitor/poll/observer";
 import type { FakeClock } from "./fake-clock";
 import { emptyEngineDefaults } from "./empty-engine";
 import type { PlanEffect } from "../../contract/model/plan-effects";
 import type { Warning } from "../../contract/model/warning";
-import { createMetricWithValue } from "../../main/engine/shared/views/metric-values";
+import { createMetricWithValue } from "../../main/engines/shared/views/metric-values";
 
 /** The state of a fake cluster, as named boolean switches. */
 export type FakeClusterState = Record<string, boolean>;

@@ -2,8 +2,8 @@ import type { Assessment } from "../../contract/model/assessment";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { createMessage } from "../../contract/i18n/message";
 import { catalogues } from "../../main/catalogue";
-import type { AnyEngine } from "../../main/engine/api/engine";
-import { parseProbeResponse } from "../../main/probe/run-probes";
+import type { AnyEngine } from "../../main/engines/api/engine";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/evaluate-case";
 

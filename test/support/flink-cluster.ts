@@ -1,8 +1,8 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { flink } from "../../main/engine/flink";
-import type { HttpCall, ProbeResultWithRawResponse } from "../../main/probe/probe";
-import { createProbeRunner } from "../../main/probe/run-probes";
-import type { HostSshClient } from "../../main/ssh/access";
+import { flink } from "../../main/engines/flink";
+import type { HttpCall, ProbeResultWithRawResponse } from "../../main/remote/probe/probe";
+import { createProbeRunner } from "../../main/remote/probe/run-probes";
+import type { HostSshClient } from "../../main/remote/ssh/access";
 import { readResponse, replayCase } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/evaluate-case";
 import { createFakeClock } from "./fake-clock";

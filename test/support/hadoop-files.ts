@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseProbeResponse } from "../../main/probe/run-probes";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
 import { formatSiteXml } from "../../tools/lab/clusters/hadoop-host";
 
 /** A file's text, its properties, or null if it is absent. `DIR` stands for the configuration directory. */

@@ -1,5 +1,5 @@
 import { rateLosses } from "../../contract/logic/host-stop";
-import { describeHostStop } from "../../main/readiness/host-stop";
+import { describeHostStop } from "../../main/operations/readiness/host-stop";
 
 /** Predicts the stop of one host of a cluster that relies on no other. */
 export function predictStop(assessment, node: string, isStale = false) {

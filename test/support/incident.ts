@@ -2,7 +2,7 @@ import { formatMessage } from "../../contract/i18n/format-message";
 import { getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Assessment } from "../../contract/model/assessment";
 import { catalogues } from "../../main/catalogue";
-import type { AnyEngine } from "../../main/engine/api/engine";
+import type { AnyEngine } from "../../main/engines/api/engine";
 import { listOfferedActions } from "./altered";
 import { explainLogLine } from "./field-cases";
 

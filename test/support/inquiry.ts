@@ -1,9 +1,9 @@
 // Runs an engine's investigations on a recorded cluster, with the logs and responses that a test supplies.
 import { createMessage } from "../../contract/i18n/message";
-import { findInvestigation } from "../../main/engine/shared/investigate/declare";
-import { diagnose } from "../../main/investigate/diagnose";
-import { parseLogLines } from "../../main/logs/explain-lines";
-import { parseProbeResponse } from "../../main/probe/run-probes";
+import { findInvestigation } from "../../main/engines/shared/investigate/declare";
+import { diagnose } from "../../main/monitor/investigate/diagnose";
+import { parseLogLines } from "../../main/monitor/logs/explain-lines";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
 
 const zone = [{ fromMs: 0, offsetMs: 0, name: "UTC" }];
 

@@ -1,6 +1,6 @@
 // Finds the recordings whose fault is on one server, so that tests can combine faults on different servers.
 import { identifyFinding } from "../../contract/logic/findings";
-import { isAbsent } from "../../main/problems/memory";
+import { isAbsent } from "../../main/monitor/problems/memory";
 import { listCaseNames } from "../../tools/record/case";
 import { changeState, readState } from "./fake-watch";
 

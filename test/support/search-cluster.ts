@@ -1,4 +1,4 @@
-import { elasticsearch } from "../../main/engine/elasticsearch";
+import { elasticsearch } from "../../main/engines/elasticsearch";
 import { replayCase } from "../../tools/record/case";
 import type { UntypedValue } from "./field-cases";
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { Assessment } from "../../contract/model/assessment";
-import { spark } from "../../main/engine/spark";
-import type { HttpCall, ProbeResultWithRawResponse } from "../../main/probe/probe";
-import { createProbeRunner, parseProbeResponse } from "../../main/probe/run-probes";
-import type { HostSshClient } from "../../main/ssh/access";
+import { spark } from "../../main/engines/spark";
+import type { HttpCall, ProbeResultWithRawResponse } from "../../main/remote/probe/probe";
+import { createProbeRunner, parseProbeResponse } from "../../main/remote/probe/run-probes";
+import type { HostSshClient } from "../../main/remote/ssh/access";
 import { readResponse, replayCase } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/evaluate-case";
 import { createFakeClock } from "./fake-clock";

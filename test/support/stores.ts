@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { openHistory } from "../../main/store/history";
-import { openState } from "../../main/store/state";
+import { openHistory } from "../../main/base/store/history";
+import { openState } from "../../main/base/store/state";
 
 /** `path` is that of history.sqlite. Each call stands for another process. */
 export function openHistoryStore(create, { path, ...options }) {

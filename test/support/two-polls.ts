@@ -1,5 +1,5 @@
-import { parseProbeResponse } from "../../main/probe/run-probes";
-import { runSeries } from "../../main/probe/run-series";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
+import { runSeries } from "../../main/remote/probe/run-series";
 import { findResponse, replayCase } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/evaluate-case";
 

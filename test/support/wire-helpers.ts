@@ -2,14 +2,14 @@ import { join } from "node:path";
 import { z } from "zod";
 import { certificateAuditEntrySchema, pinnedTlsCertificateSchema } from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
-import { systemClock } from "../../main/clock";
-import { createCertificateStore, type CertificateStore } from "../../main/credentials/certificates";
-import { createPasswordCache, type PasswordCache } from "../../main/credentials/passwords";
-import type { ServicePasswordProvider, ServiceLogin } from "../../main/probe/wire/service-login";
-import type { PinnedCertificateStore } from "../../main/probe/wire/tls";
-import { createServiceClient, type ServiceClient } from "../../main/probe/wire/wire";
-import type { Prompter } from "../../main/ssh/prompter";
-import { openAuditLog } from "../../main/store/audit-log";
+import { systemClock } from "../../main/base/clock";
+import { createCertificateStore, type CertificateStore } from "../../main/fleet/credentials/certificates";
+import { createPasswordCache, type PasswordCache } from "../../main/fleet/credentials/passwords";
+import type { ServicePasswordProvider, ServiceLogin } from "../../main/remote/probe/wire/service-login";
+import type { PinnedCertificateStore } from "../../main/remote/probe/wire/tls";
+import { createServiceClient, type ServiceClient } from "../../main/remote/probe/wire/wire";
+import type { Prompter } from "../../main/remote/ssh/prompter";
+import { openAuditLog } from "../../main/base/store/audit-log";
 import { openStateIn } from "./stores";
 
 /** Supplies passwords by user from a list. `onResult` receives whether each password was accepted. */

@@ -81,7 +81,7 @@ const features = {
   incidents: ["activity", "export", "handlers", "html", "read-pasts", "service-report"],
 };
 
-/** The folders of `main/engine/shared` that engines may import whole. See docs/development/adding-an-engine.md. */
+/** The folders of `main/engines/shared` that engines may import whole. See docs/development/adding-an-engine.md. */
 const openSharedFolders = [
   "advertised-addresses",
   "canary",
@@ -223,168 +223,168 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "zustand",
   ],
   // This folder reads files that users name or can modify, without blocking indefinitely.
-  "main/files/": ["main/files/", "@exodus/bytes/encoding.js", "node:"],
-  "main/ssh/": [
+  "main/base/files/": ["main/base/files/", "@exodus/bytes/encoding.js", "node:"],
+  "main/remote/ssh/": [
     "contract/",
-    "main/clock",
-    "main/cork",
-    "main/files/",
-    "main/limiter",
-    "main/ssh/",
+    "main/base/clock",
+    "main/base/cork",
+    "main/base/files/",
+    "main/base/limiter",
+    "main/remote/ssh/",
     "ssh2",
     "@exodus/bytes/encoding.js",
     "bcrypt-pbkdf",
     "hash-wasm/dist/argon2.umd.min.js?raw",
     "node:",
   ],
-  "main/probe/": [
+  "main/remote/probe/": [
     "contract/",
-    "main/clock",
-    "main/cork",
-    "main/files/",
-    "main/probe/",
-    "main/ssh/access",
-    "main/ssh/quote",
-    "main/ssh/script",
-    "main/ssh/ssh-error",
+    "main/base/clock",
+    "main/base/cork",
+    "main/base/files/",
+    "main/remote/probe/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/quote",
+    "main/remote/ssh/script",
+    "main/remote/ssh/ssh-error",
     "mysql2",
     "pg",
     "zod",
     "node:",
   ],
-  "main/engine/": [
+  "main/engines/": [
     "contract/",
-    "main/probe/probe",
-    "main/probe/wire-error",
-    "main/probe/shapes/",
-    "main/probe/parse/",
-    "main/ssh/access",
-    "main/ssh/quote",
-    "main/ssh/script",
-    "main/ssh/visit-table",
-    "main/engine/api/",
-    "main/engine/shared/",
+    "main/remote/probe/probe",
+    "main/remote/probe/wire-error",
+    "main/remote/probe/shapes/",
+    "main/remote/probe/parse/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/quote",
+    "main/remote/ssh/script",
+    "main/remote/ssh/visit-table",
+    "main/engines/api/",
+    "main/engines/shared/",
   ],
-  "main/engine/shared/config-files/": [
-    "main/engine/shared/config-files/",
-    "main/ssh/quote",
-    "main/ssh/script",
+  "main/engines/shared/config-files/": [
+    "main/engines/shared/config-files/",
+    "main/remote/ssh/quote",
+    "main/remote/ssh/script",
     "dot-properties",
     "yaml",
   ],
   // What an engine remembers is validated when it is loaded.
-  "main/engine/kafka/rejoins": ["main/engine/kafka/", "zod"],
-  "main/engine/flink/memory": ["zod"],
-  "main/engine/elasticsearch/recent-events": ["zod"],
-  "main/engine/shared/views/counter-rates": ["zod"],
-  "main/engine/shared/health/recent-events": ["zod"],
-  "main/engine/shared/safety/last-leader": ["main/engine/api/", "zod"],
-  "main/engine/mysql/recovery/memory": ["main/engine/api/", "main/engine/shared/", "main/engine/mysql/", "zod"],
-  "main/engine/shared/hadoop/configuration": ["fast-xml-parser"],
+  "main/engines/kafka/rejoins": ["main/engines/kafka/", "zod"],
+  "main/engines/flink/memory": ["zod"],
+  "main/engines/elasticsearch/recent-events": ["zod"],
+  "main/engines/shared/views/counter-rates": ["zod"],
+  "main/engines/shared/health/recent-events": ["zod"],
+  "main/engines/shared/safety/last-leader": ["main/engines/api/", "zod"],
+  "main/engines/mysql/recovery/memory": ["main/engines/api/", "main/engines/shared/", "main/engines/mysql/", "zod"],
+  "main/engines/shared/hadoop/configuration": ["fast-xml-parser"],
   // The process-control model also prints the sudoers lines that a login lacks.
-  "main/engine/shared/control/host-access": [
+  "main/engines/shared/control/host-access": [
     "contract/",
-    "main/engine/api/",
-    "main/ssh/access",
-    "main/ssh/quote",
-    "main/ssh/script",
-    "main/ssh/shell/sudo",
+    "main/engines/api/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/quote",
+    "main/remote/ssh/script",
+    "main/remote/ssh/shell/sudo",
   ],
   // A plan's prerequisites include connections between hosts.
-  "main/engine/shared/control/prerequisites": [
+  "main/engines/shared/control/prerequisites": [
     "contract/",
-    "main/engine/api/",
-    "main/engine/shared/control/",
-    "main/probe/dial-from-peer",
-    "main/ssh/access",
+    "main/engines/api/",
+    "main/engines/shared/control/",
+    "main/remote/probe/dial-from-peer",
+    "main/remote/ssh/access",
   ],
-  "main/discover/processes": [
-    "main/ssh/script",
+  "main/fleet/discover/processes": [
+    "main/remote/ssh/script",
     "contract/",
-    "main/discover/",
-    "main/engine/api/",
-    "main/engine/registry",
-    "main/engine/shared/control/",
-    "main/engine/shared/control/service-control",
-    "main/probe/parse/",
-    "main/ssh/access",
-    "main/ssh/ssh-error",
+    "main/fleet/discover/",
+    "main/engines/api/",
+    "main/engines/registry",
+    "main/engines/shared/control/",
+    "main/engines/shared/control/service-control",
+    "main/remote/probe/parse/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/ssh-error",
   ],
-  "main/engine/registry": ["main/engine/"],
-  "main/alerts/": [
+  "main/engines/registry": ["main/engines/"],
+  "main/reporting/alerts/": [
     "contract/",
-    "main/alerts/",
-    "main/files/",
-    "main/problems/aftermath",
-    "main/problems/due",
-    "main/problems/events/findings",
-    "main/problems/events/record",
-    "main/problems/scene",
-    "main/ssh/quote",
+    "main/reporting/alerts/",
+    "main/base/files/",
+    "main/monitor/problems/aftermath",
+    "main/monitor/problems/due",
+    "main/monitor/problems/events/findings",
+    "main/monitor/problems/events/record",
+    "main/monitor/problems/scene",
+    "main/remote/ssh/quote",
     "http-proxy-agent",
     "https-proxy-agent",
     "nodemailer",
     "zod",
     "node:",
   ],
-  "main/jobs/": [
+  "main/monitor/jobs/": [
     "contract/",
-    "main/jobs/",
-    "main/clock",
-    "main/engine/api/",
-    "main/engine/shared/logs/",
-    "main/probe/probe",
-    "main/probe/shapes/",
+    "main/monitor/jobs/",
+    "main/base/clock",
+    "main/engines/api/",
+    "main/engines/shared/logs/",
+    "main/remote/probe/probe",
+    "main/remote/probe/shapes/",
   ],
-  "main/backups/": [
+  "main/monitor/backups/": [
     "contract/",
-    "main/backups/",
-    "main/clock",
-    "main/engine/api/",
-    "main/limiter",
-    "main/probe/probe",
-    "main/probe/parse/",
-    "main/ssh/access",
-    "main/ssh/quote",
-    "main/ssh/script",
+    "main/monitor/backups/",
+    "main/base/clock",
+    "main/engines/api/",
+    "main/base/limiter",
+    "main/remote/probe/probe",
+    "main/remote/probe/parse/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/quote",
+    "main/remote/ssh/script",
     "zod",
     "node:util",
   ],
-  "main/limits/": ["contract/", "main/engine/api/"],
-  "main/assess/": [
+  "main/monitor/assess/limits/": ["contract/", "main/engines/api/"],
+  "main/monitor/assess/": [
     "contract/",
-    "main/assess/",
-    "main/engine/api/",
-    "main/limits/",
-    "main/probe/probe",
-    "main/ssh/quote",
+    "main/monitor/assess/",
+    "main/engines/api/",
+    "main/monitor/assess/limits/",
+    "main/remote/probe/probe",
+    "main/remote/ssh/quote",
   ],
   // The problems of a poll are built without I/O. Only the files that are wired below gather what they need.
-  "main/problems/": [
+  "main/monitor/problems/": [
     "contract/",
-    "main/assess/",
-    "main/engine/api/",
-    "main/engine/shared/findings",
-    "main/engine/shared/process/read-exit",
-    "main/monitor/server-readings",
-    "main/probe/probe",
-    "main/problems/",
-    "main/ssh/quote",
+    "main/monitor/assess/",
+    "main/engines/api/",
+    "main/engines/shared/findings",
+    "main/engines/shared/process/read-exit",
+    "main/monitor/poll/server-readings",
+    "main/remote/probe/probe",
+    "main/monitor/problems/",
+    "main/remote/ssh/quote",
     "node:crypto",
     "zod",
   ],
-  "main/discover/": [
+  "main/fleet/discover/": [
     "contract/",
-    "main/discover/",
-    "main/engine/api/",
-    "main/engine/shared/network/host-addresses",
-    "main/engine/shared/control/service-control",
-    "main/ssh/access",
+    "main/fleet/discover/",
+    "main/engines/api/",
+    "main/engines/shared/network/host-addresses",
+    "main/engines/shared/control/service-control",
+    "main/remote/ssh/access",
   ],
-  "main/import/": [
+  "main/fleet/import/": [
     "contract/",
-    "main/files/",
-    "main/import/",
+    "main/base/files/",
+    "main/fleet/import/",
     "csv-parse/sync",
     "smol-toml",
     "yaml",
@@ -393,115 +393,143 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "read-excel-file/node",
     "node:",
   ],
-  "main/logs/": [
+  "main/monitor/logs/": [
     "contract/",
-    "main/engine/api/",
-    "main/limiter",
-    "main/logs/",
-    "main/probe/probe",
+    "main/engines/api/",
+    "main/base/limiter",
+    "main/monitor/logs/",
+    "main/remote/probe/probe",
     "zod",
-    "main/ssh/access",
-    "main/ssh/script",
-    "main/ssh/ssh-error",
+    "main/remote/ssh/access",
+    "main/remote/ssh/script",
+    "main/remote/ssh/ssh-error",
   ],
-  "main/recovery/": [
+  "main/recovery/runner/": [
     "contract/",
-    "main/migrations/journal-lines",
-    "main/clock",
-    "main/engine/api/",
-    "main/engine/shared/safety/catch-up",
-    "main/engine/shared/safety/enforce",
-    "main/engine/shared/safety/salvage",
-    "main/files/",
-    "main/probe/",
-    "main/recovery/",
-    "main/ssh/script",
+    "main/base/migrations/journal-lines",
+    "main/base/clock",
+    "main/engines/api/",
+    "main/engines/shared/safety/catch-up",
+    "main/engines/shared/safety/enforce",
+    "main/engines/shared/safety/salvage",
+    "main/base/files/",
+    "main/remote/probe/",
+    "main/recovery/runner/",
+    "main/remote/ssh/script",
     "node:",
   ],
   // These files send the commands that change a cluster. They are the only files of the runner that access a node.
-  "main/recovery/execute/perform": [
+  "main/recovery/runner/execute/perform": [
     "contract/",
-    "main/engine/shared/control/",
-    "main/clock",
-    "main/engine/api/",
-    "main/probe/",
-    "main/recovery/",
-    "main/ssh/access",
-    "main/ssh/ssh-error",
+    "main/engines/shared/control/",
+    "main/base/clock",
+    "main/engines/api/",
+    "main/remote/probe/",
+    "main/recovery/runner/",
+    "main/remote/ssh/access",
+    "main/remote/ssh/ssh-error",
     "node:",
   ],
-  "main/recovery/journal/open-journal": [
+  "main/recovery/runner/journal/open-journal": [
     "contract/",
-    "main/clock",
-    "main/files/",
-    "main/recovery/",
-    "main/store/",
+    "main/base/clock",
+    "main/base/files/",
+    "main/recovery/runner/",
+    "main/base/store/",
     "node:",
   ],
-  "main/store/": ["contract/", "main/files/", "main/store/", "@photostructure/sqlite", "zod", "node:"],
-  "main/migrations/": ["contract/", "main/files/", "main/migrations/", "main/store/", "zod", "node:"],
-  "main/verify/": [
+  "main/base/store/": ["contract/", "main/base/files/", "main/base/store/", "@photostructure/sqlite", "zod", "node:"],
+  "main/base/migrations/": [
     "contract/",
-    "main/engine/api/",
-    "main/engine/shared/majority",
-    "main/engine/shared/verify/",
-    "main/limiter",
-    "main/probe/",
-    "main/ssh/access",
-    "main/verify/",
+    "main/base/files/",
+    "main/base/migrations/",
+    "main/base/store/",
     "zod",
     "node:",
   ],
-  "main/report/": ["contract/", "main/problems/origins", "main/report/", "node:crypto", "node:net"],
-  "main/report/html/": ["contract/", "main/report/", "node:crypto", "node:fs", "react", "react-dom/server"],
-  "main/monitor/": [
+  "main/monitor/verify/": [
     "contract/",
-    "main/assess/",
-    "main/clock",
-    "main/engine/api/",
-    "main/limiter",
-    "main/monitor/",
-    "main/probe/",
-    "main/problems/build",
-    "main/recovery/ports",
-    "main/ssh/access",
-    "main/ssh/ssh-error",
+    "main/engines/api/",
+    "main/engines/shared/majority",
+    "main/engines/shared/verify/",
+    "main/base/limiter",
+    "main/remote/probe/",
+    "main/remote/ssh/access",
+    "main/monitor/verify/",
+    "zod",
+    "node:",
   ],
-  "main/monitor/server-readings": ["main/engine/api/", "zod"],
-  "main/incidents/": [
+  "main/reporting/report/": [
     "contract/",
-    "main/incidents/",
-    "main/load/activity-document",
-    "main/report/",
+    "main/monitor/problems/origins",
+    "main/reporting/report/",
+    "node:crypto",
+    "node:net",
+  ],
+  "main/reporting/report/html/": [
+    "contract/",
+    "main/reporting/report/",
+    "node:crypto",
+    "node:fs",
+    "react",
+    "react-dom/server",
+  ],
+  "main/monitor/poll/": [
+    "contract/",
+    "main/monitor/assess/",
+    "main/base/clock",
+    "main/engines/api/",
+    "main/base/limiter",
+    "main/monitor/poll/",
+    "main/remote/probe/",
+    "main/monitor/problems/build",
+    "main/recovery/runner/ports",
+    "main/remote/ssh/access",
+    "main/remote/ssh/ssh-error",
+  ],
+  "main/monitor/poll/server-readings": ["main/engines/api/", "zod"],
+  "main/reporting/incidents/": [
+    "contract/",
+    "main/reporting/incidents/",
+    "main/monitor/activity/activity-document",
+    "main/reporting/report/",
     "node:crypto",
     "react",
   ],
-  "main/ipc/": ["contract/", "main/files/", "main/ipc/", "main/store/lock", "main/store/secrets", "zod", "node:"],
-  "main/attach/": wiring,
-  "main/automatic/": wiring,
-  "main/client-check/": wiring,
-  "main/credentials/": wiring,
-  "main/assess/acceptance": [
+  "main/base/ipc/": [
     "contract/",
-    "main/engine/api/",
-    "main/engine/shared/verify/known-differences",
+    "main/base/files/",
+    "main/base/ipc/",
+    "main/base/store/lock",
+    "main/base/store/secrets",
+    "zod",
+    "node:",
+  ],
+  "main/app/attach/": wiring,
+  "main/operations/automatic/": wiring,
+  "main/recovery/client-check/": wiring,
+  "main/fleet/credentials/": wiring,
+  "main/monitor/assess/acceptance": [
+    "contract/",
+    "main/engines/api/",
+    "main/engines/shared/verify/known-differences",
     "node:crypto",
   ],
-  "main/acceptance/": wiring,
-  "main/config/": [...wiring, "yaml"],
-  "main/inventory/": wiring,
-  "main/investigate/": [...wiring, "fast-xml-parser"],
-  "main/leaders/": wiring,
-  "main/load/": wiring,
-  "main/maintenance/": wiring,
-  "main/operation/": wiring,
-  "main/patch/": wiring,
-  "main/platform/": wiring,
-  "main/preflight/": wiring,
-  "main/readiness/": wiring,
-  "main/rehearsal/": wiring,
-  "main/restore/": wiring,
-  "main/team/": wiring,
+  "main/operations/acceptance/": wiring,
+  "main/app/config/": [...wiring, "yaml"],
+  "main/fleet/inventory/": wiring,
+  "main/monitor/investigate/": [...wiring, "fast-xml-parser"],
+  "main/monitor/poll/": wiring,
+  "main/monitor/activity/": wiring,
+  "main/recovery/team/": wiring,
+  "main/operations/shared/": wiring,
+  "main/operations/patch/": wiring,
+  "main/operations/platform/": wiring,
+  "main/recovery/preflight/": wiring,
+  "main/operations/readiness/": wiring,
+  "main/operations/rehearsal/": wiring,
+  "main/operations/restore/": wiring,
+  "main/recovery/team/": wiring,
   ...wire("alerts", ["alerting", "concerns", "notifier", "report-schedule"]),
   ...wire("backups", ["handlers", "start"]),
   ...wire("discover", [
@@ -521,28 +549,33 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ...wire("report", ["export-metrics", "export-readiness", "export-report", "pdf-printer", "read-history"]),
   ...wire("verify", ["deps", "drift-reader", "run-verification", "start", "store", "verifier"]),
   "main/services.ts": ["contract/", "main/"],
-  "main/catalogue.ts": ["contract/", "main/engine/api/", "main/common-messages", "main/engine/registry"],
+  "main/catalogue.ts": ["contract/", "main/engines/api/", "main/common-messages", "main/engines/registry"],
   "main/common-messages.ts": ["contract/"],
-  "main/message-codes.d.ts": ["main/engine/shared/"],
-  "main/engine/find-engine": ["contract/", "main/engine/api/", "main/engine/registry", "main/engine/unknown-engine"],
-  "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
-  "main/cli/mcp/": [...wiring, "@modelcontextprotocol/server", "@modelcontextprotocol/server/stdio"],
-  "main/core/": wiring,
-  "main/core/load-parts": [...wiring, "mysql2", "nodemailer"],
-  "main/clock": [],
-  "main/cork": ["node:stream"],
-  "main/limiter": [],
-  "main/electron/": [
+  "main/message-codes.d.ts": ["main/engines/shared/"],
+  "main/engines/find-engine": [
     "contract/",
-    "main/cli/commands",
-    "main/cli/output-relay",
-    "main/ipc/build",
-    "main/ipc/port",
-    "main/ipc/process-protocol",
-    "main/files/format-version",
-    "main/store/data-directory",
-    "main/store/directory-format",
-    "main/electron/",
+    "main/engines/api/",
+    "main/engines/registry",
+    "main/engines/unknown-engine",
+  ],
+  "main/app/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
+  "main/app/cli/mcp/": [...wiring, "@modelcontextprotocol/server", "@modelcontextprotocol/server/stdio"],
+  "main/app/core/": wiring,
+  "main/app/core/load-parts": [...wiring, "mysql2", "nodemailer"],
+  "main/base/clock": [],
+  "main/base/cork": ["node:stream"],
+  "main/base/limiter": [],
+  "main/app/electron/": [
+    "contract/",
+    "main/app/cli/commands",
+    "main/app/cli/output-relay",
+    "main/base/ipc/build",
+    "main/base/ipc/port",
+    "main/base/ipc/process-protocol",
+    "main/base/files/format-version",
+    "main/base/store/data-directory",
+    "main/base/store/directory-format",
+    "main/app/electron/",
     "package.json",
     "electron",
     "electron-store",
@@ -569,7 +602,7 @@ function findForbiddenImports(file: string, text: string): readonly string[] {
     .filter((one) => file.startsWith(one))
     .sort((one, other) => other.length - one.length)[0];
   if (prefix === undefined) return [`${file}: no rule covers it`];
-  const own = prefix === "main/engine/" ? `main/engine/${file.split("/")[2] ?? ""}/` : null;
+  const own = prefix === "main/engines/" ? `main/engines/${file.split("/")[2] ?? ""}/` : null;
   return [...text.matchAll(/(?:from\s+|import\s+|import\()"([^"]+)"/g)]
     .map((found) => found[1] ?? "")
     .map((to) => (to.startsWith(".") ? posix.normalize(posix.join(dirname(file), to)) : to))
@@ -596,7 +629,7 @@ function findLayerViolation(file, imported) {
   return isExposed ? null : `${file} imports ${imported}, which is private to its feature`;
 }
 
-/** Returns the modules of `main/engine/shared` that an engine's source imports although they are internal. */
+/** Returns the modules of `main/engines/shared` that an engine's source imports although they are internal. */
 function findInternalImports(text) {
   const open = Object.entries(openSharedModules).flatMap(([folder, names]) =>
     names.map((name) => posix.join(folder, name)),
@@ -635,22 +668,24 @@ describe("import rules", () => {
     const files = sources(join(root, "main"));
     const violations = files
       // The Electron main process shares only the command list and the output relay with the CLI; see `mayImport`.
-      .filter((file) => !file.startsWith("main/electron/"))
+      .filter((file) => !file.startsWith("main/app/electron/"))
       .flatMap((file) => listProjectImports(file, files).map((imported) => findLayerViolation(file, imported)));
     expect(violations.filter((one) => one !== null)).toEqual([]);
   });
 
   it("the check detects an import against the layers", () => {
-    expect(findLayerViolation("main/alerts/track.ts", "main/automatic/start.ts")).toContain("is below");
-    expect(findLayerViolation("main/verify/start.ts", "main/core/context.ts")).toContain("is below");
-    expect(findLayerViolation("main/services.ts", "main/verify/store.ts")).toContain("is below");
-    expect(findLayerViolation("main/core/core.ts", "main/verify/throttle.ts")).toContain("private");
-    expect(findLayerViolation("main/automatic/start.ts", "main/alerts/notifier.ts")).toBeNull();
+    expect(findLayerViolation("main/reporting/alerts/track.ts", "main/operations/automatic/start.ts")).toContain(
+      "is below",
+    );
+    expect(findLayerViolation("main/monitor/verify/start.ts", "main/app/core/context.ts")).toContain("is below");
+    expect(findLayerViolation("main/services.ts", "main/monitor/verify/store.ts")).toContain("is below");
+    expect(findLayerViolation("main/app/core/core.ts", "main/monitor/verify/throttle.ts")).toContain("private");
+    expect(findLayerViolation("main/operations/automatic/start.ts", "main/reporting/alerts/notifier.ts")).toBeNull();
   });
 
   it("an engine uses only the interface of the shared code", () => {
-    const files = sources(join(root, "main/engine")).filter((file) => !/^main\/engine\/(api|shared)\//.test(file));
-    expect(files).toContain("main/engine/etcd/index.ts");
+    const files = sources(join(root, "main/engines")).filter((file) => !/^main\/engine\/(api|shared)\//.test(file));
+    expect(files).toContain("main/engines/etcd/index.ts");
     const found = files.flatMap((file) =>
       findInternalImports(readFileSync(join(root, file), "utf8")).map((path) => `${file} imports shared/${path}`),
     );
@@ -680,10 +715,10 @@ describe("import rules", () => {
 
   it("the check detects a forbidden import", () => {
     expect(
-      findForbiddenImports("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";'),
+      findForbiddenImports("main/engines/linux/health.ts", 'import { x } from "../postgresql/health";'),
     ).toHaveLength(1);
-    expect(findForbiddenImports("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
-    expect(findForbiddenImports("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);
+    expect(findForbiddenImports("main/engines/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
+    expect(findForbiddenImports("renderer/app.tsx", 'import { x } from "../../main/app/core/core";')).toHaveLength(1);
     expect(
       findImportCycles(
         new Map([
@@ -693,6 +728,6 @@ describe("import rules", () => {
         ]),
       ),
     ).toEqual(["a", "b"]);
-    expect(findForbiddenImports("main/recovery/runner.ts", 'import { Client } from "ssh2";')).toHaveLength(1);
+    expect(findForbiddenImports("main/recovery/runner/runner.ts", 'import { Client } from "ssh2";')).toHaveLength(1);
   });
 });

@@ -4,10 +4,10 @@ import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Catalogue, Language } from "../../contract/i18n/message";
 import { catalogues } from "../../main/catalogue";
-import { hostMonitoringEngine } from "../../main/engine/registry";
+import { hostMonitoringEngine } from "../../main/engines/registry";
 import { engines } from "../../tools/setup/all-engines";
-import { wireProtocolErrorKinds } from "../../main/probe/wire-error";
-import { sshErrorKinds } from "../../main/ssh/ssh-error";
+import { wireProtocolErrorKinds } from "../../main/remote/probe/wire-error";
+import { sshErrorKinds } from "../../main/remote/ssh/ssh-error";
 import en from "../../renderer/i18n/en.json";
 import zhCN from "../../renderer/i18n/zh-CN.json";
 
@@ -86,7 +86,7 @@ describe("the message catalogue", () => {
   });
 
   it("translates every message parameter used by the SSH and import code", () => {
-    const own = texts("main/ssh") + texts("main/import") + texts("main/files");
+    const own = texts("main/remote/ssh") + texts("main/fleet/import") + texts("main/base/files");
     const facts = own.matchAll(/\b(?:problem|what|why|stage): ("[^"]*"|`[^`]*`)/g);
     const errors = own.matchAll(/new (?:Error|RangeError|ChannelRefusedError|MasterExitedError)\(("[^"]*")\)/g);
     const reported = [...facts, ...errors].map((found) => (found[1] ?? "").slice(1, -1));

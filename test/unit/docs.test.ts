@@ -105,7 +105,7 @@ it("the English messages use no retired words", () => {
 it("the checks detect a broken link, a missing path and a retired word", () => {
   const page = "# A `run`: in doubt\n[a](#a-run-in-doubt) [b](#gone) [c](cli.md#gone) [d](gone.md) [e](../README.md)";
   expect(findBrokenLinks("docs/page.md", page)).toEqual(["#gone", "cli.md#gone", "gone.md"]);
-  expect(findMissingPaths("See `main/gone.ts`, `main/ssh` and `tools/lab/NAME.ts`.")).toEqual(["main/gone.ts"]);
+  expect(findMissingPaths("See `main/gone.ts`, `main/remote/ssh` and `tools/lab/NAME.ts`.")).toEqual(["main/gone.ts"]);
   expect(findRetiredWords("Start it anew.")).toEqual(['"anew": write "again"']);
   expect(findRetiredWords("ZooKeeper, `objections` and {{keeper}}")).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { catalogues } from "../../main/catalogue";
-import { hostMonitoringEngine } from "../../main/engine/registry";
+import { hostMonitoringEngine } from "../../main/engines/registry";
 import { engines } from "../../tools/setup/all-engines";
 
 it("gives a command wherever a remedy names a part of the window", () => {

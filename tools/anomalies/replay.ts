@@ -1,12 +1,12 @@
 import { type HourlyMetricRange, buildSeriesId } from "../../contract/model/history/metric-history";
-import { type AnomaliesByScope, detectAnomalies } from "../../main/assess/anomalies";
-import { computeBaseline } from "../../main/assess/baseline";
-import { computeUsualLevel } from "../../main/assess/level-shifts";
+import { type AnomaliesByScope, detectAnomalies } from "../../main/monitor/assess/anomalies";
+import { computeBaseline } from "../../main/monitor/assess/baseline";
+import { computeUsualLevel } from "../../main/monitor/assess/level-shifts";
 import {
   type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
   appendMetricSamples,
-} from "../../main/assess/watched-metrics";
+} from "../../main/monitor/assess/watched-metrics";
 
 export interface TimedValue {
   readonly atMs: number;

@@ -1,7 +1,7 @@
 // The server of the attach benchmark. It announces every cluster once in each poll interval.
 import type { ClusterSummary } from "../../contract/model/assessment";
-import type { SessionDeps } from "../../main/attach/sessions";
-import { startControlServer } from "../../main/attach/control-server";
+import type { SessionDeps } from "../../main/app/attach/sessions";
+import { startControlServer } from "../../main/app/attach/control-server";
 
 const pollIntervalMs = 5_000;
 

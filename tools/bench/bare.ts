@@ -1,5 +1,5 @@
 import { Client, type ClientChannel, type ConnectConfig } from "ssh2";
-import { buildShellFunctionDefinition } from "../../main/ssh/shell/launch";
+import { buildShellFunctionDefinition } from "../../main/remote/ssh/shell/launch";
 import { measure, type Measurement } from "./measure";
 
 type BareLogin = Pick<ConnectConfig, "port" | "username" | "privateKey">;

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RequestInput, RequestName, RequestOutput } from "../../contract/ipc/channels";
 import type { Cluster } from "../../contract/model/inventory";
-import { connectToJournalHolder } from "../../main/cli/remote-core";
+import { connectToJournalHolder } from "../../main/app/cli/remote-core";
 import { readProcessUsage } from "./real-app";
 import { builtCli, plainEnvironment, runBuiltCli } from "./built-cli";
 import { readRecord, writeRecord } from "../lab/saved-state";

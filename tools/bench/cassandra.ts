@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults } from "../../main/engine/api/member";
-import { cassandra } from "../../main/engine/cassandra";
-import type { CassandraProbes } from "../../main/engine/cassandra/readings/probes";
-import { decommissionNode } from "../../main/engine/cassandra/recovery/decommission";
-import type { cassandraSettings, CassandraMemberConfig } from "../../main/engine/cassandra/settings";
-import type { CassandraSnapshot } from "../../main/engine/cassandra/snapshot";
-import { buildMemberConfig } from "../../main/monitor/gather";
-import { parseProbeResponse } from "../../main/probe/run-probes";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults } from "../../main/engines/api/member";
+import { cassandra } from "../../main/engines/cassandra";
+import type { CassandraProbes } from "../../main/engines/cassandra/readings/probes";
+import { decommissionNode } from "../../main/engines/cassandra/recovery/decommission";
+import type { cassandraSettings, CassandraMemberConfig } from "../../main/engines/cassandra/settings";
+import type { CassandraSnapshot } from "../../main/engines/cassandra/snapshot";
+import { buildMemberConfig } from "../../main/fleet/inventory/gather";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
 import { measure, computeMedian } from "./measure";
 
 const nodeCount = 200;

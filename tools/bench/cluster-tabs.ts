@@ -1,7 +1,7 @@
 import type { CDPSession, Page } from "@playwright/test";
 import type { Assessment } from "../../contract/model/assessment";
 import type { ObservedMetric } from "../../contract/model/metric";
-import { buildClusterSummary } from "../../main/inventory/summary";
+import { buildClusterSummary } from "../../main/fleet/inventory/summary";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
 import { buildCaseAssessment, buildCaseCluster } from "../gallery/recorded-fleet";
 import { computeMedian } from "./measure";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
-import { createCore } from "../../main/core/core";
-import { unavailableKeyStorage } from "../../main/store/secrets";
+import { createCore } from "../../main/app/core/core";
+import { unavailableKeyStorage } from "../../main/base/store/secrets";
 import {
   startEmbeddedCluster,
   describeMissingPrerequisite,

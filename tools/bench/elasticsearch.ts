@@ -1,4 +1,4 @@
-import { elasticsearch } from "../../main/engine/elasticsearch";
+import { elasticsearch } from "../../main/engines/elasticsearch";
 import { enlargeSearchCluster } from "../../test/support/search-cluster";
 import { assessMembers } from "../record/evaluate-case";
 import { computeMedian } from "./measure";

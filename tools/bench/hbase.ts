@@ -1,10 +1,10 @@
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults } from "../../main/engine/api/member";
-import { hbase } from "../../main/engine/hbase";
-import type { HbaseProbes } from "../../main/engine/hbase/probes";
-import type { hbaseSettings } from "../../main/engine/hbase/settings";
-import type { HbaseSnapshot } from "../../main/engine/hbase/snapshot";
-import type { Reading } from "../../main/probe/probe";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults } from "../../main/engines/api/member";
+import { hbase } from "../../main/engines/hbase";
+import type { HbaseProbes } from "../../main/engines/hbase/probes";
+import type { hbaseSettings } from "../../main/engines/hbase/settings";
+import type { HbaseSnapshot } from "../../main/engines/hbase/snapshot";
+import type { Reading } from "../../main/remote/probe/probe";
 import { replayCase } from "../record/case";
 import { assessMembers } from "../record/evaluate-case";
 import { computeMedian, measure } from "./measure";

@@ -1,9 +1,9 @@
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults } from "../../main/engine/api/member";
-import { hdfs } from "../../main/engine/hdfs";
-import type { HdfsProbes } from "../../main/engine/hdfs/readings/probes";
-import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";
-import type { HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults } from "../../main/engines/api/member";
+import { hdfs } from "../../main/engines/hdfs";
+import type { HdfsProbes } from "../../main/engines/hdfs/readings/probes";
+import type { hdfsSettings, HdfsMemberConfig } from "../../main/engines/hdfs/settings";
+import type { HdfsSnapshot } from "../../main/engines/hdfs/snapshot";
 import { readResponse, replayCase } from "../record/case";
 import { measure, computeMedian } from "./measure";
 

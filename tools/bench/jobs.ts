@@ -4,17 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Cluster } from "../../contract/model/inventory";
 import type { JobsOverview } from "../../contract/model/jobs";
-import type { AskHost } from "../../main/engine/api/jobs";
-import { createYarnJobSource } from "../../main/engine/shared/yarn-applications/runs";
-import { parseYarnRestResponse } from "../../main/engine/yarn/web-service";
-import { buildJobsOverview } from "../../main/jobs/overview";
-import { createJobTracker } from "../../main/jobs/tracker";
-import type { HttpLogin, Probe, Reading } from "../../main/probe/probe";
-import { createJobRunStore } from "../../main/store/job-runs";
+import type { AskHost } from "../../main/engines/api/jobs";
+import { createYarnJobSource } from "../../main/engines/shared/yarn-applications/runs";
+import { parseYarnRestResponse } from "../../main/engines/yarn/web-service";
+import { buildJobsOverview } from "../../main/monitor/jobs/overview";
+import { createJobTracker } from "../../main/monitor/jobs/tracker";
+import type { HttpLogin, Probe, Reading } from "../../main/remote/probe/probe";
+import { createJobRunStore } from "../../main/base/store/job-runs";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
 import { measureCpuMs, openTab } from "./cluster-tabs";
 import { computeMedian, measure } from "./measure";
-import { openHistory } from "../../main/store/history";
+import { openHistory } from "../../main/base/store/history";
 
 const gapMs = 8_640;
 /** Enough to reach the limit of stored runs. */

@@ -1,4 +1,4 @@
-import { hdfs } from "../../main/engine/hdfs";
+import { hdfs } from "../../main/engines/hdfs";
 import { engines } from "../setup/all-engines";
 import { observeRecording, planRecordedPatch } from "../record/recorded-patch";
 import { buildLargeHdfs } from "./hdfs";

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import type { CDPSession, Page } from "@playwright/test";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { NamedMetric } from "../../contract/model/health";
-import { buildClusterSummary } from "../../main/inventory/summary";
+import { buildClusterSummary } from "../../main/fleet/inventory/summary";
 import { getGalleryTimeMs } from "../gallery/clock";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
 import { listFleetClusterIds } from "../gallery/options";

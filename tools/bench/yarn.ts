@@ -1,9 +1,9 @@
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults } from "../../main/engine/api/member";
-import { yarn } from "../../main/engine/yarn";
-import type { YarnProbes } from "../../main/engine/yarn/probes";
-import type { yarnSettings } from "../../main/engine/yarn/settings";
-import type { YarnSnapshot } from "../../main/engine/yarn/snapshot";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults } from "../../main/engines/api/member";
+import { yarn } from "../../main/engines/yarn";
+import type { YarnProbes } from "../../main/engines/yarn/probes";
+import type { yarnSettings } from "../../main/engines/yarn/settings";
+import type { YarnSnapshot } from "../../main/engines/yarn/snapshot";
 import { replayCase } from "../record/case";
 import { assessMembers } from "../record/evaluate-case";
 import { measure, computeMedian } from "./measure";

@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { parseServiceControl } from "../../main/engine/shared/control/service-control";
+import { parseServiceControl } from "../../main/engines/shared/control/service-control";
 import type { Lab } from "../lab/start-lab";
 import { listAvailableTargets, type LabConsole } from "../lab/console";
 

@@ -1,6 +1,6 @@
 // Formats the reference of findings as docs/findings.md.
 import { groupBy } from "../../contract/logic/lists";
-import { loadReference, type ReferenceEntry } from "../../main/cli/explain/entries";
+import { loadReference, type ReferenceEntry } from "../../main/app/cli/explain/entries";
 
 export const findingsPagePath = "docs/findings.md";
 

@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Backup, BackupStatus } from "../../contract/model/backups";
 import type { Finding } from "../../contract/model/health";
-import { backupRules } from "../../main/assess/backups";
+import { backupRules } from "../../main/monitor/assess/backups";
 
 const hourMs = 3_600_000;
 

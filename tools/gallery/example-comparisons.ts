@@ -2,15 +2,15 @@
 import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { DriftReport, VerificationStatus } from "../../contract/model/verification";
-import { postgresqlComparison } from "../../main/engine/postgresql/verify";
-import { correctParameter } from "../../main/engine/shared/postgresql-server/verify/corrections";
-import { buildRowGuide } from "../../main/engine/shared/postgresql-server/verify/guide";
-import { parseSqlRows } from "../../main/probe/parse/rows";
-import { addCorrection } from "../../main/verify/correction";
-import { addGuides } from "../../main/verify/guides";
-import { listDrift } from "../../main/verify/drift";
-import { summarizeVerification, type VerificationRun } from "../../main/verify/run-state";
-import { addItemOutcomes, advanceUnit, startUnit } from "../../main/verify/unit-progress";
+import { postgresqlComparison } from "../../main/engines/postgresql/replication/verify";
+import { correctParameter } from "../../main/engines/postgresql/server/verify/corrections";
+import { buildRowGuide } from "../../main/engines/postgresql/server/verify/guide";
+import { parseSqlRows } from "../../main/remote/probe/parse/rows";
+import { addCorrection } from "../../main/monitor/verify/correction";
+import { addGuides } from "../../main/monitor/verify/guides";
+import { listDrift } from "../../main/monitor/verify/drift";
+import { summarizeVerification, type VerificationRun } from "../../main/monitor/verify/run-state";
+import { addItemOutcomes, advanceUnit, startUnit } from "../../main/monitor/verify/unit-progress";
 
 const exampleClusterId = "postgresql/healthy";
 

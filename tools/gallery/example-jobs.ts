@@ -1,7 +1,7 @@
 // The runs of a few batch jobs, judged by the core's own code.
 import type { JobRun, JobsOverview } from "../../contract/model/jobs";
-import { judgeJobs } from "../../main/jobs/judge";
-import { buildJobsOverview } from "../../main/jobs/overview";
+import { judgeJobs } from "../../main/monitor/jobs/judge";
+import { buildJobsOverview } from "../../main/monitor/jobs/overview";
 
 const minuteMs = 60_000;
 const dayMs = 86_400_000;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { RequestOutput, RequestInput } from "../../contract/ipc/channels";
-import { parseLogLines, mergeLogLines } from "../../main/logs/explain-lines";
-import { buildPatternReport } from "../../main/logs/pattern-report";
+import { parseLogLines, mergeLogLines } from "../../main/monitor/logs/explain-lines";
+import { buildPatternReport } from "../../main/monitor/logs/pattern-report";
 import { getGalleryTimeMs } from "./clock";
 import { buildCaseCluster, getCaseEngine } from "./recorded-fleet";
 
@@ -12,7 +12,7 @@ import { buildCaseCluster, getCaseEngine } from "./recorded-fleet";
 export function buildFakeLogs(clusterId: string, isFollowed: boolean): RequestOutput<"logs:read"> {
   const takenAt = getGalleryTimeMs();
   const { members } = buildCaseCluster(clusterId);
-  const text = readFileSync("test/unit/logs/postgresql-15-promoted-then-diverged.log", "utf8");
+  const text = readFileSync("test/unit/monitor/logs/postgresql-15-promoted-then-diverged.log", "utf8");
   const lines = getCaseEngine("postgresql/healthy").open(({ logs }) =>
     members.flatMap(({ member, node }, place) =>
       logs === null || isFollowed

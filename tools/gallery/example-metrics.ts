@@ -2,7 +2,7 @@ import type { RequestOutput } from "../../contract/ipc/channels";
 import { listChartMetrics } from "../../contract/logic/chart-metrics";
 import { buildSummarySeriesId } from "../../contract/logic/statements/key-metrics";
 import { healthLevelsBestFirst, type MetricMinMeanMaxPoint } from "../../contract/model/history/metric-history";
-import { extractMetricSamples } from "../../main/store/metric-samples";
+import { extractMetricSamples } from "../../main/base/store/metric-samples";
 import { buildCaseAssessment } from "./recorded-fleet";
 
 const stepsMs = { hour: 10_000, day: 60_000, week: 600_000 };

@@ -5,17 +5,17 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { ClusterLoss, HostShutdownImpact, Readiness } from "../../contract/model/readiness";
 import type { VerificationStatus } from "../../contract/model/verification";
 import { catalogues } from "../../main/catalogue";
-import { checkedRecoveryTraits } from "../../main/readiness/answers/recovery";
-import { assessReadiness } from "../../main/readiness/assess";
-import { listFailureDomains } from "../../main/readiness/domains";
-import type { ObservedCluster, ReadinessFacts } from "../../main/readiness/facts";
-import { predictLoss, summarizeLoss, type LossScene } from "../../main/readiness/loss";
-import { listServerHosts } from "../../main/readiness/survey";
+import { checkedRecoveryTraits } from "../../main/operations/readiness/answers/recovery";
+import { assessReadiness } from "../../main/operations/readiness/assess";
+import { listFailureDomains } from "../../main/operations/readiness/domains";
+import type { ObservedCluster, ReadinessFacts } from "../../main/operations/readiness/facts";
+import { predictLoss, summarizeLoss, type LossScene } from "../../main/operations/readiness/loss";
+import { listServerHosts } from "../../main/operations/readiness/survey";
 import { replayCase } from "../record/case";
 import { addExampleBackups } from "./example-backups";
 import { buildExampleDrift, buildExampleVerification } from "./example-comparisons";
 import { buildCaseAssessment, buildCaseCluster, getCaseEngine, getCaseName } from "./recorded-fleet";
-import { describeHostStop } from "../../main/readiness/host-stop";
+import { describeHostStop } from "../../main/operations/readiness/host-stop";
 
 export function observeCase(clusterId: string, nowMs: number): ObservedCluster {
   return getCaseEngine(clusterId).open((engine) => {

@@ -1,7 +1,7 @@
 import type { Message } from "../../contract/i18n/message";
 import type { RequestOutput } from "../../contract/ipc/channels";
 import type { RunRecord, RunStep } from "../../contract/model/recovery";
-import { buildClusterSummary } from "../../main/inventory/summary";
+import { buildClusterSummary } from "../../main/fleet/inventory/summary";
 import { getGalleryTimeMs } from "./clock";
 import type { GalleryOptions } from "./options";
 import { buildCaseAssessment, buildCaseCluster, getCaseName } from "./recorded-fleet";

@@ -4,10 +4,10 @@ import { hasRoleTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding, HostHealthAndMetrics, NamedMetric, Reachability } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import type { AnyEngine } from "../../main/engine/api/engine";
-import { hostMonitoringEngine } from "../../main/engine/registry";
+import type { AnyEngine } from "../../main/engines/api/engine";
+import { hostMonitoringEngine } from "../../main/engines/registry";
 import { engines } from "../setup/all-engines";
-import { createCause } from "../../main/engine/shared/investigate/causes";
+import { createCause } from "../../main/engines/shared/investigate/causes";
 import { listCaseNames, readCase } from "../record/case";
 import { assessCase, rebuildProblems } from "../record/evaluate-case";
 

@@ -5,8 +5,8 @@ import type { IncidentDetails, IncidentSummary } from "../../contract/model/hist
 import type { MetricHistory } from "../../contract/model/history/metric-history";
 import type { RunRecord } from "../../contract/model/recovery";
 import { catalogues } from "../../main/catalogue";
-import { readIncidentCharts } from "../../main/incidents/charts";
-import { buildIncidentDetails } from "../../main/incidents/details";
+import { readIncidentCharts } from "../../main/reporting/incidents/charts";
+import { buildIncidentDetails } from "../../main/reporting/incidents/details";
 import {
   type IncidentContext,
   type ClusterPast,
@@ -14,9 +14,9 @@ import {
   findIncidentRecord,
   groupIncidents,
   parseIncidentId,
-} from "../../main/incidents/group";
-import { listReplacedLeaders } from "../../main/incidents/losses";
-import { summarizeIncident } from "../../main/incidents/summary";
+} from "../../main/reporting/incidents/group";
+import { listReplacedLeaders } from "../../main/reporting/incidents/losses";
+import { summarizeIncident } from "../../main/reporting/incidents/summary";
 import { getGalleryTimeMs } from "./clock";
 import "../setup/all-engines";
 

@@ -10,7 +10,7 @@ import {
   buildCqlStartupBody,
   buildSaslPlainBody,
   type CqlFrame,
-} from "../../main/probe/wire/cql-frames";
+} from "../../main/remote/probe/wire/cql-frames";
 
 /** As in cqlsh, this is not sent to the server. It raises the other statements' consistency level from ONE. */
 export const useQuorum = "CONSISTENCY QUORUM";

@@ -13,8 +13,8 @@ import type {
   SettingValue,
 } from "../../contract/model/inventory";
 import type { PlanResponse, RunRecord } from "../../contract/model/recovery";
-import { createCore } from "../../main/core/core";
-import { unavailableKeyStorage } from "../../main/store/secrets";
+import { createCore } from "../../main/app/core/core";
+import { unavailableKeyStorage } from "../../main/base/store/secrets";
 import { findRehearsal } from "../../contract/logic/leader-changes";
 import type { LeaderChange } from "../../contract/model/leader-change";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { writeDirectoryFormat } from "../../main/store/directory-format";
-import { openState } from "../../main/store/state";
-import { fillNewDatabase, putRow, stateFileName } from "../../main/store/state-file";
+import { writeDirectoryFormat } from "../../main/base/store/directory-format";
+import { openState } from "../../main/base/store/state";
+import { fillNewDatabase, putRow, stateFileName } from "../../main/base/store/state-file";
 
 /** Returns null if there is no such record. */
 export function readRecord(directory: string, kind: string, key = ""): unknown {

@@ -11,7 +11,7 @@ const template = join(import.meta.dirname, "template");
 export function writeEngine(root: string, name: string): readonly string[] {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name) || name === "example")
     throw new Error(`npm run new-engine NAME: use lower-case letters, digits and dashes, as in "nats", not "${name}"`);
-  if (existsSync(join(root, "main/engine", name))) throw new Error(`the engine "${name}" already exists`);
+  if (existsSync(join(root, "main/engines", name))) throw new Error(`the engine "${name}" already exists`);
   const [first = "", ...rest] = name.split("-");
   const variable = first + rest.map(capitalize).join("");
   const addresses = findFreeAddressBlock();
@@ -28,10 +28,10 @@ export function writeEngine(root: string, name: string): readonly string[] {
   const written = new Map<string, string>();
   for (const file of readdirSync(join(template, "engine"), { recursive: true, encoding: "utf8" }))
     if (file.endsWith(".txt"))
-      written.set(`main/engine/${name}/${file.slice(0, -4)}`, fillTemplate(read(template, "engine", file)));
+      written.set(`main/engines/${name}/${file.slice(0, -4)}`, fillTemplate(read(template, "engine", file)));
   written.set(`tools/lab/clusters/${name}.ts`, fillTemplate(read(template, "test/recipe.ts.txt")));
   written.set(`test/live/${name}.test.ts`, fillTemplate(read(template, "test/live.test.ts.txt")));
-  written.set(`test/unit/safety/cells/${name}.ts`, fillTemplate(read(template, "test/cells.ts.txt")));
+  written.set(`test/unit/engines/safety/cells/${name}.ts`, fillTemplate(read(template, "test/cells.ts.txt")));
   written.set(`test/recordings/${name}/not-recorded.json`, fillTemplate(read(template, "test/not-recorded.json.txt")));
 
   const insertIntoFile = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
@@ -43,7 +43,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
     }
     written.set(file, text);
   };
-  insertIntoFile("main/engine/registry.ts", [
+  insertIntoFile("main/engines/registry.ts", [
     /const loaders: .* = \{\n/,
     `  "${name}": async () => (await import("./${name}")).${variable},\n`,
   ]);

@@ -5,9 +5,9 @@ import { z } from "zod";
 import { reachabilitySchema } from "../../contract/model/health";
 import { memberSchema } from "../../contract/model/inventory";
 import { createMessage, messageSchema } from "../../contract/i18n/message";
-import { listHostAddressesScript } from "../../main/engine/shared/network/host-addresses";
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
+import { listHostAddressesScript } from "../../main/engines/shared/network/host-addresses";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults, SettingFields } from "../../main/engines/api/member";
 import type { Evidence } from "../../contract/model/metric";
 import {
   buildProbeResultId,
@@ -15,9 +15,9 @@ import {
   type Probes,
   type Reading,
   type Readings,
-} from "../../main/probe/probe";
-import { parseProbeResponse } from "../../main/probe/run-probes";
-import { buildMemberConfig } from "../../main/monitor/gather";
+} from "../../main/remote/probe/probe";
+import { parseProbeResponse } from "../../main/remote/probe/run-probes";
+import { buildMemberConfig } from "../../main/fleet/inventory/gather";
 import { caseExtension, casesRoot, readSections, writeSections, type Sections } from "./case-file";
 
 /** One recorded poll of a cluster. The recorder writes it from a real cluster, and it is never edited by hand. */

@@ -1,13 +1,13 @@
-import type { Engine } from "../../main/engine/api/engine";
-import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
+import type { Engine } from "../../main/engines/api/engine";
+import type { MemberProbeResults, SettingFields } from "../../main/engines/api/member";
 import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
-import { assessPoll, type Poll } from "../../main/assess/assess";
-import { buildProblemsAlone } from "../../main/problems/build";
-import type { Circumstances } from "../../main/problems/circumstances";
-import type { MaintenanceByHost } from "../../main/problems/work/windows";
-import { findEngineById, hostMonitoringEngine } from "../../main/engine/registry";
-import type { Probes } from "../../main/probe/probe";
+import { assessPoll, type Poll } from "../../main/monitor/assess/assess";
+import { buildProblemsAlone } from "../../main/monitor/problems/build";
+import type { Circumstances } from "../../main/monitor/problems/circumstances";
+import type { MaintenanceByHost } from "../../main/monitor/problems/work/windows";
+import { findEngineById, hostMonitoringEngine } from "../../main/engines/registry";
+import type { Probes } from "../../main/remote/probe/probe";
 import { replayCase, type ResponseModifier } from "./case";
 import "../setup/all-engines";
 

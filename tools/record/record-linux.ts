@@ -1,5 +1,5 @@
 import type { Cluster } from "../../contract/model/inventory";
-import { linuxEngine } from "../../main/engine/linux";
+import { linuxEngine } from "../../main/engines/linux";
 import { startLab } from "../lab/start-lab";
 import { openRecorder, type RecordOptions } from "./recorder";
 

@@ -2,7 +2,7 @@ import { appendFileSync, closeSync, openSync, readdirSync, readFileSync, writeSy
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster, Member } from "../../contract/model/inventory";
-import { postgresql } from "../../main/engine/postgresql";
+import { postgresql } from "../../main/engines/postgresql/replication";
 import { openTestCore } from "../../test/integration/core/open-core";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { openRecorder, type RecordOptions } from "./recorder";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/model/assessment";
 import type { DiscoveredCluster, Member } from "../../contract/model/inventory";
-import { redisClusterEngine } from "../../main/engine/redis-cluster";
+import { redisClusterEngine } from "../../main/engines/redis/cluster";
 import { findFreePort } from "../lab/free-port";
 import { startRedis } from "../lab/redis-process";
 import { startSshd } from "../lab/sshd";

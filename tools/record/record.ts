@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { hostMonitoringEngine } from "../../main/engine/registry";
+import { hostMonitoringEngine } from "../../main/engines/registry";
 import { engines } from "../setup/all-engines";
 import { buildPackageCommand } from "../setup/package-command.mjs";
 import { listCaseNames } from "./case";
@@ -32,7 +32,7 @@ const ended = [
     .filter(({ scenarios }) => scenarios.some(({ cases }) => cases.some((name) => wanted.includes(name))))
     .map(({ file, scenarios }) => vitest("live on the lab", file, patternOf(scenarios, wanted), {})),
   ...(byScript.length > 0 ? [run("tsx", [script, ...byScript])] : []),
-  vitest("pure", "test/unit/engine/conformance.test.ts", `${id}\\W+(${wanted.join("|")}) is assessed as expected`, {
+  vitest("pure", "test/unit/engines/conformance.test.ts", `${id}\\W+(${wanted.join("|")}) is assessed as expected`, {
     EVENKEEL_EXPECT: "write",
   }),
 ];

@@ -1,20 +1,20 @@
 // Plans a patch of recorded clusters. The engines and the planner are the real ones; no host is there to check a command.
 import { defaultMaxParallel, defaultRebootTimeoutMs, type PatchWork } from "../../contract/model/patch";
-import { assessPoll } from "../../main/assess/assess";
-import { buildProblemsAlone } from "../../main/problems/build";
-import { systemClock as clock } from "../../main/clock";
-import type { AnyEngine } from "../../main/engine/api/engine";
-import { findEngine } from "../../main/engine/find-engine";
-import { hostMonitoringEngine } from "../../main/engine/registry";
-import { tryHosts } from "../../main/patch/collect";
-import type { PatchChoices, PatchDraft } from "../../main/patch/plan";
-import { draftWithRetries } from "../../main/patch/retry-hosts";
-import type { ClusterView } from "../../main/patch/read";
-import type { TrialDeps } from "../../main/patch/trials";
-import type { ObservedCluster } from "../../main/readiness/facts";
-import { isHostScope } from "../../main/recovery/host-scope";
-import type { RecoveryStepExecutor } from "../../main/recovery/ports";
-import { rehearse } from "../../main/recovery/runner";
+import { assessPoll } from "../../main/monitor/assess/assess";
+import { buildProblemsAlone } from "../../main/monitor/problems/build";
+import { systemClock as clock } from "../../main/base/clock";
+import type { AnyEngine } from "../../main/engines/api/engine";
+import { findEngine } from "../../main/engines/find-engine";
+import { hostMonitoringEngine } from "../../main/engines/registry";
+import { tryHosts } from "../../main/operations/patch/collect";
+import type { PatchChoices, PatchDraft } from "../../main/operations/patch/plan";
+import { draftWithRetries } from "../../main/operations/patch/retry-hosts";
+import type { ClusterView } from "../../main/operations/patch/read";
+import type { TrialDeps } from "../../main/operations/patch/trials";
+import type { ObservedCluster } from "../../main/operations/readiness/facts";
+import { isHostScope } from "../../main/recovery/runner/host-scope";
+import type { RecoveryStepExecutor } from "../../main/recovery/runner/ports";
+import { rehearse } from "../../main/recovery/runner/runner";
 import { replayCase } from "./case";
 import "../setup/all-engines";
 

@@ -11,7 +11,7 @@ const sourceDirectories = ["main", "contract"];
 export const labImporters = ["test/live", "test/integration", "test/app", "test/support", "tools"];
 export const unitImporters = [...labImporters, "test/unit", "renderer", "packaging"];
 /** Stays outside the bundle, so that a test can spy on the parts that it assembles. */
-const coreFile = "main/core/core.ts";
+const coreFile = "main/app/core/core.ts";
 /** Vitest leaves files under node_modules to Node, which finds the bundle's packages from there. */
 const cacheDirectory = resolve("node_modules/.cache/bundled-sources");
 /** Longer than any test file runs. */

@@ -1,6 +1,6 @@
-// Generates main/probe/wire/kafka/messages.json from the message definitions in the kafka-clients jar (Apache-2.0).
+// Generates main/remote/probe/wire/kafka/messages.json from the message definitions in the kafka-clients jar (Apache-2.0).
 // unzip -qoj kafka-clients-VERSION.jar "common/message/*.json" -d DIR && node tools/setup/kafka-messages.mjs DIR >
-// main/probe/wire/kafka/messages.json
+// main/remote/probe/wire/kafka/messages.json
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 

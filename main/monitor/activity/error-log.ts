@@ -1,8 +1,8 @@
 // Reads a server's log while its rollbacks are unusual, to tell errors from rollbacks on purpose.
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { countLoggedErrors, type LoggedErrors } from "../../assess/activity/failing";
-import type { ServerActivity } from "../../engine/api/activity";
-import type { LogExcerpt } from "../../engine/api/investigation";
+import { countLoggedErrors, type LoggedErrors } from "../assess/activity/failing";
+import type { ServerActivity } from "../../engines/api/activity";
+import type { LogExcerpt } from "../../engines/api/investigation";
 
 type LoggingServer = Pick<ServerActivity, "logsToListedFile" | "blindSpot" | "isOfOtherClient"> &
   Required<Pick<ServerActivity, "parseLoggedError">>;

@@ -2,9 +2,9 @@
 import { mergeSpans, sumBy, trimSpan } from "../../../contract/logic/activity";
 import { removeDuplicates } from "../../../contract/logic/lists";
 import type { ActivityHistory, ActivitySource, ActivitySpan } from "../../../contract/model/activity";
-import { listFeltWork } from "../../assess/activity/creep";
-import { mayBeFailing, mayBeUncounted } from "../../assess/activity/failing";
-import { isRecurring, type JudgedServer } from "../../assess/activity/findings";
+import { listFeltWork } from "../assess/activity/creep";
+import { mayBeFailing, mayBeUncounted } from "../assess/activity/failing";
+import { isRecurring, type JudgedServer } from "../assess/activity/findings";
 import {
   addMarkers,
   addStep,
@@ -13,13 +13,13 @@ import {
   restoreHistory,
   type Circumstances,
   type ServerHistory,
-} from "../../assess/activity/history";
-import { describeChange, listChanges, type Change } from "../../assess/activity/markers";
-import { measure, type Meter } from "../../assess/activity/measure";
-import { getDurationMs, judgeLastReading, takeLast } from "../../assess/activity/verdict";
-import type { HostActivity, ServerActivity } from "../../engine/api/activity";
-import type { LogExcerpt } from "../../engine/api/investigation";
-import type { EngineMember } from "../../engine/api/member";
+} from "../assess/activity/history";
+import { describeChange, listChanges, type Change } from "../assess/activity/markers";
+import { measure, type Meter } from "../assess/activity/measure";
+import { getDurationMs, judgeLastReading, takeLast } from "../assess/activity/verdict";
+import type { HostActivity, ServerActivity } from "../../engines/api/activity";
+import type { LogExcerpt } from "../../engines/api/investigation";
+import type { EngineMember } from "../../engines/api/member";
 import { createErrorLogReader } from "./error-log";
 import { readEarlierDays, readOrigins, readRecentPast } from "./past";
 

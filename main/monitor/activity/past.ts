@@ -1,7 +1,7 @@
 // Reads the stored activity that a judgement needs.
 import { mergeSpans, trimSpan } from "../../../contract/logic/activity";
 import type { ActivityMarker, ActivityQuery, ActivityReader, ActivitySpan } from "../../../contract/model/activity";
-import { calmMs } from "../../assess/activity/calm";
+import { calmMs } from "../assess/activity/calm";
 
 type Server = Pick<ActivityQuery, "clusterId" | "member">;
 

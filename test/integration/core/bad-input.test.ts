@@ -7,11 +7,11 @@ import type { HealthLevel } from "../../../contract/model/health";
 import type { UserPrompt } from "../../../contract/model/inventory";
 import type { Report } from "../../../contract/model/history/report";
 import type { SecretName } from "../../../contract/model/ssh/secrets";
-import { runCommand } from "../../../main/cli/command";
-import { createCore } from "../../../main/core/core";
-import { postgresql } from "../../../main/engine/postgresql";
-import { buildMemberConfig } from "../../../main/monitor/gather";
-import { createSecretVault } from "../../../main/store/secrets";
+import { runCommand } from "../../../main/app/cli/command";
+import { createCore } from "../../../main/app/core/core";
+import { postgresql } from "../../../main/engines/postgresql/replication";
+import { buildMemberConfig } from "../../../main/fleet/inventory/gather";
+import { createSecretVault } from "../../../main/base/store/secrets";
 import { createFakeKeyStorage } from "../../support/fake-key-storage";
 import {
   startEmbeddedCluster,

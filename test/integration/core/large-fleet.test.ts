@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type * as Pace from "../../../main/monitor/poll-scheduler";
+import type * as Pace from "../../../main/monitor/poll/poll-scheduler";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { openTestCore, type TestCore } from "./open-core";
 
 // Simulates thousands of other hosts, which delay the polling of a healthy cluster.
-vi.mock("../../../main/monitor/poll-scheduler", async (real) => ({
+vi.mock("../../../main/monitor/poll/poll-scheduler", async (real) => ({
   ...(await real<typeof Pace>()),
   computePollIntervalsMs: () => ({ urgent: 1_000, normal: 3_600_000 }),
 }));

@@ -8,10 +8,10 @@ import type { RequestOutput, RequestName, RequestInput } from "../../../contract
 import { listMemberRoleChanges } from "../../../contract/model/maintenance";
 import type { PlanResponse, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/history/report";
-import { runCommand } from "../../../main/cli/command";
-import { createCore } from "../../../main/core/core";
-import type { BackendApi } from "../../../main/ipc/port";
-import { unavailableKeyStorage } from "../../../main/store/secrets";
+import { runCommand } from "../../../main/app/cli/command";
+import { createCore } from "../../../main/app/core/core";
+import type { BackendApi } from "../../../main/base/ipc/port";
+import { unavailableKeyStorage } from "../../../main/base/store/secrets";
 import {
   describeMissingPrerequisite,
   startEmbeddedCluster,

@@ -6,8 +6,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { createCore } from "../../../main/core/core";
-import { unavailableKeyStorage } from "../../../main/store/secrets";
+import { createCore } from "../../../main/app/core/core";
+import { unavailableKeyStorage } from "../../../main/base/store/secrets";
 import "../../../tools/setup/all-engines";
 
 /** The complete core without a window, for tests. It exposes every UI request and helpers for common workflows. */

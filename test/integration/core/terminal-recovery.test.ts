@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runCommand } from "../../../main/cli/command";
-import type { CommandDeps } from "../../../main/cli/context";
+import { runCommand } from "../../../main/app/cli/command";
+import type { CommandDeps } from "../../../main/app/cli/context";
 import {
   startEmbeddedCluster,
   describeMissingPrerequisite,
@@ -39,7 +39,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
 
   /** Starts the CLI in a separate process. */
   function start(line: string) {
-    const entry = resolve(import.meta.dirname, "../../../main/cli/index.ts");
+    const entry = resolve(import.meta.dirname, "../../../main/app/cli/index.ts");
     const command = [process.execPath, "--import", "tsx", entry, ...withPaths(line.split(" "))];
     // As on a terminal, both streams share one file. Two pipes could be read in either order.
     const child = spawn("/bin/sh", ["-c", 'exec "$@" 2>&1', "sh", ...command]);

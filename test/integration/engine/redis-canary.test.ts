@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { computeSlot, findCanaryKey } from "../../../main/engine/redis-cluster/canary-keys";
-import { parseCommandTotals } from "../../../main/engine/shared/redis-server/activity/commands";
-import * as footprint from "../../../main/engine/shared/redis-server/canary/footprint";
-import { createCanaryServer } from "../../../main/engine/shared/redis-server/canary/requests";
-import { writeScript } from "../../../main/engine/shared/redis-server/canary/scripts";
-import { parseRedisInfo } from "../../../main/probe/parse/redis-info";
+import { computeSlot, findCanaryKey } from "../../../main/engines/redis/cluster/canary-keys";
+import { parseCommandTotals } from "../../../main/engines/redis/server/activity/commands";
+import * as footprint from "../../../main/engines/redis/server/canary/footprint";
+import { createCanaryServer } from "../../../main/engines/redis/server/canary/requests";
+import { writeScript } from "../../../main/engines/redis/server/canary/scripts";
+import { parseRedisInfo } from "../../../main/remote/probe/parse/redis-info";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { getRedisServerPath, startRedis, type RedisProcess } from "../../../tools/lab/redis-process";
 

@@ -10,11 +10,11 @@ import {
   createInventoryLookup,
   type GroupAndHostVars,
   type AnsibleInventory,
-} from "../../../main/import/ansible/inventory";
-import { readAnsibleIni } from "../../../main/import/ansible/ini";
-import type { AnsibleValue } from "../../../main/import/ansible/value";
-import { readAnsibleYaml } from "../../../main/import/ansible/yaml";
-import { readGroupAndHostVars } from "../../../main/import/ansible/variable-folders";
+} from "../../../main/fleet/import/ansible/inventory";
+import { readAnsibleIni } from "../../../main/fleet/import/ansible/ini";
+import type { AnsibleValue } from "../../../main/fleet/import/ansible/value";
+import { readAnsibleYaml } from "../../../main/fleet/import/ansible/yaml";
+import { readGroupAndHostVars } from "../../../main/fleet/import/ansible/variable-folders";
 
 const hasAnsible = spawnSync("ansible-inventory", ["--version"]).status === 0;
 const count = Number(process.env.EVENKEEL_INVENTORIES ?? 500);

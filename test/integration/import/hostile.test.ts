@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ParsedHosts } from "../../../main/import/parse-result";
-import { readHostsFromFile } from "../../../main/import/read-hosts";
+import type { ParsedHosts } from "../../../main/fleet/import/parse-result";
+import { readHostsFromFile } from "../../../main/fleet/import/read-hosts";
 import { createWorkbook } from "./workbook";
 
 let directory: string;

@@ -4,12 +4,12 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ImportedHost } from "../../../contract/model/hosts";
 import type { Cluster, KnownHost } from "../../../contract/model/inventory";
-import { runCommand } from "../../../main/cli/command";
-import { systemClock } from "../../../main/clock";
-import { readHostsFromFile } from "../../../main/import/read-hosts";
-import type { ParsedHosts } from "../../../main/import/parse-result";
-import { openJournal } from "../../../main/recovery/journal/journal";
-import { createRunnerHarness } from "../../unit/recovery/runner-harness";
+import { runCommand } from "../../../main/app/cli/command";
+import { systemClock } from "../../../main/base/clock";
+import { readHostsFromFile } from "../../../main/fleet/import/read-hosts";
+import type { ParsedHosts } from "../../../main/fleet/import/parse-result";
+import { openJournal } from "../../../main/recovery/runner/journal/journal";
+import { createRunnerHarness } from "../../unit/recovery/runner/runner-harness";
 import { readRecord, writeRecord } from "../../../tools/lab/saved-state";
 
 let directory: string;

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
-import { runCommand } from "../../../main/cli/command";
+import { runCommand } from "../../../main/app/cli/command";
 import { openTestCore, type TestCore } from "../core/open-core";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll } from "vitest";
-import { readHostsFromFile } from "../../../main/import/read-hosts";
+import { readHostsFromFile } from "../../../main/fleet/import/read-hosts";
 
 const root = mkdtempSync(join(tmpdir(), "evenkeel-lists-"));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 import { knownPrograms } from "../../../tools/setup/all-engines";
-import { buildListProcessesScript, parseProcessListing } from "../../../main/discover/processes-listing";
-import { bindArguments } from "../../../main/ssh/script";
-import { shellLauncherCommand } from "../../../main/ssh/shell/launch";
+import { buildListProcessesScript, parseProcessListing } from "../../../main/fleet/discover/processes-listing";
+import { bindArguments } from "../../../main/remote/ssh/script";
+import { shellLauncherCommand } from "../../../main/remote/ssh/shell/launch";
 import { startEmbeddedCluster, type SshServerKind } from "../../../tools/lab/embedded/embedded-cluster";
 import { openTestCore } from "../core/open-core";
 

@@ -7,11 +7,11 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { HttpCall, HttpLogin } from "../../../main/probe/probe";
-import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
-import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
-import type { HostSshClient } from "../../../main/ssh/access";
-import { SshError } from "../../../main/ssh/ssh-error";
+import type { HttpCall, HttpLogin } from "../../../main/remote/probe/probe";
+import { OutcomeUnknownError } from "../../../main/remote/probe/wire/service-login";
+import { createServiceClient, type ServiceClient } from "../../../main/remote/probe/wire/wire";
+import type { HostSshClient } from "../../../main/remote/ssh/access";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
 import { trustAllCertificates, createFakePasswords } from "../../support/wire-helpers";
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { metadataResponseFields } from "../../../main/engine/kafka/readings/parsers";
-import { decodeResponse, decodeResponseToJson } from "../../../main/probe/wire/kafka/codec";
+import { metadataResponseFields } from "../../../main/engines/kafka/readings/parsers";
+import { decodeResponse, decodeResponseToJson } from "../../../main/remote/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 
 const brokers = [

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createScramClient } from "../../../main/probe/wire/kafka/scram";
+import { createScramClient } from "../../../main/remote/probe/wire/kafka/scram";
 
 // The example exchange from RFC 7677, section 3.
 const nonce = "rOprNGfwEbeRWgbNEkqO";

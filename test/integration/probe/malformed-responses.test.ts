@@ -1,11 +1,11 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemClock } from "../../../main/clock";
-import type { SshForwardedCall, Probe } from "../../../main/probe/probe";
-import { createProbeRunner } from "../../../main/probe/run-probes";
-import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
-import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
-import type { HostSshClient } from "../../../main/ssh/access";
+import { systemClock } from "../../../main/base/clock";
+import type { SshForwardedCall, Probe } from "../../../main/remote/probe/probe";
+import { createProbeRunner } from "../../../main/remote/probe/run-probes";
+import { OutcomeUnknownError } from "../../../main/remote/probe/wire/service-login";
+import { createServiceClient, type ServiceClient } from "../../../main/remote/probe/wire/wire";
+import type { HostSshClient } from "../../../main/remote/ssh/access";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { trustAllCertificates, createFakePasswords } from "../../support/wire-helpers";
 

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
-import { createServiceClient } from "../../../main/probe/wire/wire";
-import type { HostSshClient } from "../../../main/ssh/access";
+import { OutcomeUnknownError } from "../../../main/remote/probe/wire/service-login";
+import { createServiceClient } from "../../../main/remote/probe/wire/wire";
+import type { HostSshClient } from "../../../main/remote/ssh/access";
 import { createFakePasswords, trustAllCertificates } from "../../support/wire-helpers";
 import { createSshFixture, isSshdMissing, type SshFixture } from "../ssh/real-node";
 

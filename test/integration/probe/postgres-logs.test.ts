@@ -5,14 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { groupLogEntries } from "../../../contract/logic/log-patterns";
-import { findEngineById } from "../../../main/engine/registry";
-import { postgresAccess } from "../../../main/engine/shared/network/postgresql-access";
-import {
-  listContendedTables,
-  parseLoggedError,
-} from "../../../main/engine/shared/postgresql-server/activity/logged-errors";
-import { readLogs } from "../../../main/logs/read-logs";
-import { buildMemberConfig } from "../../../main/monitor/gather";
+import { findEngineById } from "../../../main/engines/registry";
+import { postgresAccess } from "../../../main/engines/shared/network/postgresql-access";
+import { listContendedTables, parseLoggedError } from "../../../main/engines/postgresql/server/activity/logged-errors";
+import { readLogs } from "../../../main/monitor/logs/read-logs";
+import { buildMemberConfig } from "../../../main/fleet/inventory/gather";
 import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import "../../../tools/setup/all-engines";
 

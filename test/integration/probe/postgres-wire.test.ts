@@ -4,16 +4,16 @@ import { chmodSync, chownSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
-import { createServiceClient } from "../../../main/probe/wire/wire";
-import type { HostSshClient } from "../../../main/ssh/access";
+import { OutcomeUnknownError } from "../../../main/remote/probe/wire/service-login";
+import { createServiceClient } from "../../../main/remote/probe/wire/wire";
+import type { HostSshClient } from "../../../main/remote/ssh/access";
 import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { createFakePasswords, trustAllCertificates } from "../../support/wire-helpers";
 import { createSshFixture, isSshdMissing, type SshFixture } from "../ssh/real-node";
-import { parametersSql, parseParameters } from "../../../main/engine/shared/postgresql-server/parameters";
-import { createWorkProbe } from "../../../main/engine/shared/postgresql-server/work-in-flight";
-import { loginIntervalMs } from "../../../main/probe/wire/session-cache";
+import { parametersSql, parseParameters } from "../../../main/engines/postgresql/server/parameters";
+import { createWorkProbe } from "../../../main/engines/postgresql/server/work-in-flight";
+import { loginIntervalMs } from "../../../main/remote/probe/wire/session-cache";
 
 /** PostgreSQL refuses to run as root. */
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};

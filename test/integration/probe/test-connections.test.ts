@@ -1,10 +1,10 @@
 import { createServer, type AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemClock } from "../../../main/clock";
-import type { Probes } from "../../../main/probe/probe";
-import { createProbeRunner } from "../../../main/probe/run-probes";
-import { parseConnectionOutcomes } from "../../../main/probe/parse/connection-outcomes";
-import { createServiceClient } from "../../../main/probe/wire/wire";
+import { systemClock } from "../../../main/base/clock";
+import type { Probes } from "../../../main/remote/probe/probe";
+import { createProbeRunner } from "../../../main/remote/probe/run-probes";
+import { parseConnectionOutcomes } from "../../../main/remote/probe/parse/connection-outcomes";
+import { createServiceClient } from "../../../main/remote/probe/wire/wire";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { createFakePasswords, trustAllCertificates } from "../../support/wire-helpers";
 import { createSshFixture, isSshdMissing, type SshFixture } from "../ssh/real-node";

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { PrompterResult } from "../../../main/ssh/prompter";
+import type { PrompterResult } from "../../../main/remote/ssh/prompter";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";

@@ -7,7 +7,7 @@ import {
   listAllowedAlgorithms,
   findTerrapinWeakness,
   readCryptoCapabilities,
-} from "../../../main/ssh/built-in/algorithms";
+} from "../../../main/remote/ssh/built-in/algorithms";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { findFreePort } from "../../../tools/lab/free-port";

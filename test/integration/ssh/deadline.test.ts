@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { SshError } from "../../../main/ssh/ssh-error";
-import { runWithDeadline } from "../../../main/ssh/deadline";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
+import { runWithDeadline } from "../../../main/remote/ssh/deadline";
 
 describe("a deadline", () => {
   it("passes only late results to the discard callback", async () => {

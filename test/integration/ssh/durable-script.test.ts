@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { detachedRunnerScriptSha256 } from "../../../main/ssh/shell/durable-run";
-import { detachedCommandRunnerScript } from "../../../main/ssh/shell/durable-script";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { detachedRunnerScriptSha256 } from "../../../main/remote/ssh/shell/durable-run";
+import { detachedCommandRunnerScript } from "../../../main/remote/ssh/shell/durable-script";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 
 /** The shells that may be /bin/sh on a node. */
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;

@@ -4,10 +4,10 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { setImmediate as turn, setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemClock } from "../../../main/clock";
-import { runCommandAtMostOnce, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
-import type { SshConnectionPool, Command } from "../../../main/ssh/access";
-import { detachedRunnerScriptSha256 } from "../../../main/ssh/shell/durable-run";
+import { systemClock } from "../../../main/base/clock";
+import { runCommandAtMostOnce, fetchCommandOutcome } from "../../../main/recovery/runner/execute/perform-durably";
+import type { SshConnectionPool, Command } from "../../../main/remote/ssh/access";
+import { detachedRunnerScriptSha256 } from "../../../main/remote/ssh/shell/durable-run";
 import { killIfRunning, listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay } from "./relay";

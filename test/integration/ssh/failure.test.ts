@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { setTimeout as pause } from "node:timers/promises";
 import { getEventListeners } from "node:events";
 import { readFileSync } from "node:fs";
-import type { SshConnectionPool, Command, HostSshClient } from "../../../main/ssh/access";
+import type { SshConnectionPool, Command, HostSshClient } from "../../../main/remote/ssh/access";
 import { killIfRunning, listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { buildLoopbackLogin, tryConnect } from "./fake-user";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";

@@ -1,6 +1,6 @@
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { createServer } from "node:net";
-import { SshWireReader, encodeSshString } from "../../../main/ssh/keys/wire-format";
+import { SshWireReader, encodeSshString } from "../../../main/remote/ssh/keys/wire-format";
 
 const type = "sk-ssh-ed25519@openssh.com";
 const application = "ssh:";

@@ -1,14 +1,14 @@
 import { userInfo } from "node:os";
 import type { PromptResponse, UserPrompt } from "../../../contract/model/inventory";
-import { systemClock } from "../../../main/clock";
-import type { Prompter } from "../../../main/ssh/prompter";
-import { connectWithSsh2, type ConnectionDeps } from "../../../main/ssh/built-in/connection";
-import { createLoginLimiter } from "../../../main/ssh/login-limiter";
-import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { createSessionSecrets } from "../../../main/ssh/session-secrets";
-import { SshError } from "../../../main/ssh/ssh-error";
-import type { SshConnection } from "../../../main/ssh/transport";
+import { systemClock } from "../../../main/base/clock";
+import type { Prompter } from "../../../main/remote/ssh/prompter";
+import { connectWithSsh2, type ConnectionDeps } from "../../../main/remote/ssh/built-in/connection";
+import { createLoginLimiter } from "../../../main/remote/ssh/login-limiter";
+import { hostKeyCheck } from "../../../main/remote/ssh/host-keys/host-keys";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import { createSessionSecrets } from "../../../main/remote/ssh/session-secrets";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
+import type { SshConnection } from "../../../main/remote/ssh/transport";
 
 type PromptRequest = Parameters<Prompter["ask"]>[0];
 

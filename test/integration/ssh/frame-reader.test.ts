@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FrameReader } from "../../../main/ssh/shell/frame-reader";
+import { FrameReader } from "../../../main/remote/ssh/shell/frame-reader";
 
 const nonce = "0123456789abcdef0123456789abcdef";
 

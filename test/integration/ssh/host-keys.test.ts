@@ -3,11 +3,11 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { HostKeyCheck, HostKeyVerdict } from "../../../main/ssh/host-keys/host-key-check";
-import { createHostVerifier } from "../../../main/ssh/host-keys/host-verifier";
-import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import type { SshError } from "../../../main/ssh/ssh-error";
+import type { HostKeyCheck, HostKeyVerdict } from "../../../main/remote/ssh/host-keys/host-key-check";
+import { createHostVerifier } from "../../../main/remote/ssh/host-keys/host-verifier";
+import { hostKeyCheck } from "../../../main/remote/ssh/host-keys/host-keys";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import type { SshError } from "../../../main/remote/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { systemClock } from "../../../main/clock";
-import { startDeadConnectionDetector } from "../../../main/ssh/built-in/keepalive";
+import { systemClock } from "../../../main/base/clock";
+import { startDeadConnectionDetector } from "../../../main/remote/ssh/built-in/keepalive";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parsePrivateKeyText } from "../../../main/ssh/keys/key-file";
-import { createSessionSecrets } from "../../../main/ssh/session-secrets";
+import { parsePrivateKeyText } from "../../../main/remote/ssh/keys/key-file";
+import { createSessionSecrets } from "../../../main/remote/ssh/session-secrets";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import {

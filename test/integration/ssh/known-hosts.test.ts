@@ -10,8 +10,8 @@ import {
   lineMatchesHost,
   readKnownHosts,
   removeKnownHost,
-} from "../../../main/ssh/host-keys/known-hosts";
-import { computeKeyFingerprint } from "../../../main/ssh/keys/public-key";
+} from "../../../main/remote/ssh/host-keys/known-hosts";
+import { computeKeyFingerprint } from "../../../main/remote/ssh/keys/public-key";
 
 /** The number of files to compare. Set EVENKEEL_KNOWN_HOSTS_FILES lower for a quick run. */
 const fileCount = Number(process.env.EVENKEEL_KNOWN_HOSTS_FILES ?? 5_000);

@@ -15,11 +15,11 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { createSshLeaseClient } from "../../../main/recovery/execute/perform-lease";
-import { quoteShellArgs } from "../../../main/ssh/quote";
-import { detachedCommandRunnerScript } from "../../../main/ssh/shell/durable-script";
-import { parseLeaseState } from "../../../main/ssh/shell/lease";
-import { findStuckProcessShellFunction } from "../../../main/ssh/shell/lease-script";
+import { createSshLeaseClient } from "../../../main/recovery/runner/execute/perform-lease";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
+import { detachedCommandRunnerScript } from "../../../main/remote/ssh/shell/durable-script";
+import { parseLeaseState } from "../../../main/remote/ssh/shell/lease";
+import { findStuckProcessShellFunction } from "../../../main/remote/ssh/shell/lease-script";
 import { awkwardText } from "../../support/arbitrary";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;

@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { HostSshClient } from "../../../main/ssh/access";
-import { wrapScriptInMarkers } from "../../../main/ssh/shell/launch";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import type { HostSshClient } from "../../../main/remote/ssh/access";
+import { wrapScriptInMarkers } from "../../../main/remote/ssh/shell/launch";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import { connectWithLogin } from "./fake-user";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";

@@ -4,11 +4,11 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemClock } from "../../../main/clock";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { createSessionSecrets } from "../../../main/ssh/session-secrets";
-import { createPersistentRemoteShell } from "../../../main/ssh/shell/shell-worker";
-import { SshError } from "../../../main/ssh/ssh-error";
+import { systemClock } from "../../../main/base/clock";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import { createSessionSecrets } from "../../../main/remote/ssh/session-secrets";
+import { createPersistentRemoteShell } from "../../../main/remote/ssh/shell/shell-worker";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import {

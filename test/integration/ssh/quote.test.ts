@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 
 const count = Number(process.env.EVENKEEL_QUOTE_CASES ?? 5_000);
 

@@ -4,17 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/ssh/host-keys";
-import { systemClock } from "../../../main/clock";
-import { RequestError } from "../../../main/ipc/dispatch";
+import { systemClock } from "../../../main/base/clock";
+import { RequestError } from "../../../main/base/ipc/dispatch";
 import {
   createHostKeyService,
   type HostKeyService,
   type HostKeyReplacement,
-} from "../../../main/credentials/host-keys";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { createSessionSecrets } from "../../../main/ssh/session-secrets";
-import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";
-import { StoreError } from "../../../main/store/store-error";
+} from "../../../main/fleet/credentials/host-keys";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import { createSessionSecrets } from "../../../main/remote/ssh/session-secrets";
+import { openAuditLog, type AuditLog } from "../../../main/base/store/audit-log";
+import { StoreError } from "../../../main/base/store/store-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, type FakeUser } from "./fake-user";

@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { createBackoff } from "../../../main/ssh/backoff";
-import { createSshSessionManager } from "../../../main/ssh/shell/sessions";
-import { SshError } from "../../../main/ssh/ssh-error";
-import type { ShellProcess } from "../../../main/ssh/shell/shell-process";
-import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
+import { createBackoff } from "../../../main/remote/ssh/backoff";
+import { createSshSessionManager } from "../../../main/remote/ssh/shell/sessions";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
+import type { ShellProcess } from "../../../main/remote/ssh/shell/shell-process";
+import type { SshConnection, ShellChannel } from "../../../main/remote/ssh/transport";
 import { createFakeClock } from "../../support/fake-clock";
 import { buildLoopbackLogin } from "./fake-user";
 

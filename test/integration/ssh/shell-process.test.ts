@@ -5,7 +5,7 @@ import {
   buildKillScript,
   parseShellProcessInfo,
   buildPrintShellPidScript,
-} from "../../../main/ssh/shell/shell-process";
+} from "../../../main/remote/ssh/shell/shell-process";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const ask = (shell: readonly string[], script: string): string => {

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Duplex } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startRelay } from "../../../main/ssh/relay/relay";
-import { hostPlace } from "../../../main/ssh/relay/relay-script";
+import { startRelay } from "../../../main/remote/ssh/relay/relay";
+import { hostPlace } from "../../../main/remote/ssh/relay/relay-script";
 import { readToEnd } from "./conformance/helpers";
 
 const deadlineMs = 20_000;

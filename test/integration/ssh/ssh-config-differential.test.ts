@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { listInvalidSshConfigLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
-import { readSshConfig } from "../../../main/ssh/config/ssh-config";
+import { listInvalidSshConfigLines, resolveLogin } from "../../../main/remote/ssh/config/resolve-login";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import type { LocalEnvironment } from "../../../main/remote/ssh/config/local-environment";
+import { readSshConfig } from "../../../main/remote/ssh/config/ssh-config";
 
 const count = Number(process.env.EVENKEEL_SSH_CONFIGS ?? "1200");
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };

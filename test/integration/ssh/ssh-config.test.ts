@@ -4,12 +4,16 @@ import { homedir, tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { listInvalidSshConfigLines, listSshConfigHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
-import { readSshConfig } from "../../../main/ssh/config/ssh-config";
-import { SshError } from "../../../main/ssh/ssh-error";
-import { buildLoginArgs } from "../../../main/ssh/system/system-ssh-config";
+import {
+  listInvalidSshConfigLines,
+  listSshConfigHosts,
+  resolveLogin,
+} from "../../../main/remote/ssh/config/resolve-login";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import type { LocalEnvironment } from "../../../main/remote/ssh/config/local-environment";
+import { readSshConfig } from "../../../main/remote/ssh/config/ssh-config";
+import { SshError } from "../../../main/remote/ssh/ssh-error";
+import { buildLoginArgs } from "../../../main/remote/ssh/system/system-ssh-config";
 
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
 

@@ -3,9 +3,9 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { SshConnectionPool, Command, DetachedCommandState } from "../../../main/ssh/access";
-import type { PrompterResult } from "../../../main/ssh/prompter";
-import { buildSudoersRules } from "../../../main/ssh/shell/sudo";
+import type { SshConnectionPool, Command, DetachedCommandState } from "../../../main/remote/ssh/access";
+import type { PrompterResult } from "../../../main/remote/ssh/prompter";
+import { buildSudoersRules } from "../../../main/remote/ssh/shell/sudo";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";

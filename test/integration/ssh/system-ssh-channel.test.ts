@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { getMessageTemplate } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
-import { getErrorText } from "../../../main/ssh/ssh-error";
-import { openMuxProxy } from "../../../main/ssh/system/system-ssh-channel";
+import { getErrorText } from "../../../main/remote/ssh/ssh-error";
+import { openMuxProxy } from "../../../main/remote/ssh/system/system-ssh-channel";
 import {
   muxHelloMessageType,
   buildMuxPacket,
   muxProxyReplyType,
   muxTerminateRequestType,
   muxProtocolVersion,
-} from "../../../main/ssh/system/system-ssh-wire";
+} from "../../../main/remote/ssh/system/system-ssh-wire";
 
 /** A fake control socket sends responses that a real ssh never would. */
 describe("a control socket that violates the protocol", () => {

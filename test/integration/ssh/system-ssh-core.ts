@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { homedir, userInfo } from "node:os";
-import { systemClock } from "../../../main/clock";
-import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshConnectionPool } from "../../../main/ssh/pool";
-import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { readSshConfig } from "../../../main/ssh/config/ssh-config";
-import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
+import { systemClock } from "../../../main/base/clock";
+import { hostKeyCheck } from "../../../main/remote/ssh/host-keys/host-keys";
+import { createSshConnectionPool } from "../../../main/remote/ssh/pool";
+import { resolveLogin } from "../../../main/remote/ssh/config/resolve-login";
+import { readSshConfig } from "../../../main/remote/ssh/config/ssh-config";
+import { createSystemSsh } from "../../../main/remote/ssh/system/system-ssh";
 
 /**
  * A separate core process for tests to kill. Arguments: `<config> <runtime directory> <alias>…`. It prints `ready` once

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
-import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { createSshErrorFromPattern, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
+import { resolveLogin } from "../../../main/remote/ssh/config/resolve-login";
+import { createSshErrorFromPattern, sshErrorPatterns } from "../../../main/remote/ssh/system/system-ssh-error";
 
 describe("an error from the system ssh", () => {
   it("supplies every parameter that its message uses, in both languages", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runSsh } from "../../../main/ssh/system/system-ssh-process";
+import { runSsh } from "../../../main/remote/ssh/system/system-ssh-process";
 
 it("returns the whole output of ssh processes that exit at the same time", async () => {
   const printConfig = () => runSsh(["-F", "/dev/null", "-G", "host"], process.env, 60_000);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { parseSshPrompt } from "../../../main/ssh/system/system-ssh-prompt";
+import type { ResolvedLogin } from "../../../main/remote/ssh/config/resolved-login";
+import { parseSshPrompt } from "../../../main/remote/ssh/system/system-ssh-prompt";
 import { buildLoopbackLogin } from "./fake-user";
 
 const bastion = buildLoopbackLogin(22, { host: "bastion", hostName: "bastion.example", user: "jo@corp" });

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import { createInstallation } from "../../../tools/lab/installation";
 import { startLab } from "../../../tools/lab/start-lab";
-import { startReceiver } from "../../unit/alerts/receiver";
+import { startReceiver } from "../../unit/reporting/alerts/receiver";
 
 /** Most attempts start the command line, which takes about a second of CPU time. */
 export const patient = { timeout: 90_000, interval: 3_000 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { limitOnServer } from "../../../main/investigate/separate-sql";
+import { limitOnServer } from "../../../main/monitor/investigate/separate-sql";
 import { mysqlLogins } from "../../../tools/lab/clusters/mysql-host";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { mariadb, mysql8, startRecoveryCluster } from "../mysql/recovery-cluster";

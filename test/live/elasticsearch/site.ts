@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import type { Assessment } from "../../../contract/model/assessment";
 import { catalogues } from "../../../main/catalogue";
-import { elasticsearch } from "../../../main/engine/elasticsearch";
+import { elasticsearch } from "../../../main/engines/elasticsearch";
 import { searchLogin } from "../../../tools/lab/clusters/elasticsearch";
 import { openLabConsole, summarizeRun, type LabConsole } from "../../../tools/lab/console";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";

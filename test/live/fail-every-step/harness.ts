@@ -8,7 +8,7 @@ import { listAvailableTargets, openLabConsole, type LabConsole } from "../../../
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import type { WritingClient } from "./clients";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
-import * as performing from "../../../main/recovery/execute/perform";
+import * as performing from "../../../main/recovery/runner/execute/perform";
 import { findOffer, hasRoleTrait } from "../../../contract/logic/traits";
 import { chooseLength } from "../../../tools/setup/property-runs";
 

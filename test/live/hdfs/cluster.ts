@@ -1,5 +1,5 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import { hdfs } from "../../../main/engine/hdfs";
+import { hdfs } from "../../../main/engines/hdfs";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";
 import { runAllCleanups, openLabConsole, summarizeFindings, type LabConsole } from "../../../tools/lab/console";

@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { runCommand } from "../../../main/cli/command";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { runCommand } from "../../../main/app/cli/command";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { addStandby, installPrimary } from "./discovery-setups";
 import { installDebianMariadb, mysqlSiteRecipe } from "./mysql-site";
@@ -37,7 +37,7 @@ function usePasswords(line: string) {
 
 /** Runs the command on a pseudo-terminal, and types one answer after each password prompt. */
 async function typeOnTerminal(line: string, answers: string[]) {
-  const entry = resolve(import.meta.dirname, "../../../main/cli/index.ts");
+  const entry = resolve(import.meta.dirname, "../../../main/app/cli/index.ts");
   const command = quoteShellArgs([process.execPath, "--import", "tsx", entry, ...withPaths(line)]);
   const child = spawn("script", ["--quiet", "--return", "--command", command, "/dev/null"]);
   let screen = "";

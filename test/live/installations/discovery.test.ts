@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { runCommand } from "../../../main/cli/command";
+import { runCommand } from "../../../main/app/cli/command";
 import { openLabConsole, summarizeRun, summarizeFindings } from "../../../tools/lab/console";
 import { installOnSecondAddresses, writeAliases } from "./discovery-setups";
 import { openSite, siteSkipReason } from "./site";

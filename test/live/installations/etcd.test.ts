@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engine/shared/control/service";
-import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engines/shared/control/service";
+import { parseServiceControl } from "../../../main/engines/shared/control/service-control";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { findLeader, getRefusalText, waitUntilHealthy, waitUntilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, siteSkipReason, type Site } from "./site";

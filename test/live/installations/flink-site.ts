@@ -1,5 +1,5 @@
 // Installs Flink on a site's blank hosts in the ways that administrators do, and starts the counting job.
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import {
   buildCheckpointSettings,
   buildFlinkConfigScript,

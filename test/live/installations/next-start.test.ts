@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { explainExit } from "../../../contract/logic/exit-cause";
-import { buildMountCheckScript, parseUnmountedData } from "../../../main/engine/shared/start/next-start/mounts";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { buildMountCheckScript, parseUnmountedData } from "../../../main/engines/shared/start/next-start/mounts";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import { summarizeRun, type LabConsole } from "../../../tools/lab/console";
 import { addCluster, expectNoTrace, recover, waitForNoPrimary } from "./postgresql-checks";
 import { dockerRun, openSite, siteSkipReason } from "./site";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { runCommand } from "../../../main/cli/command";
+import { runCommand } from "../../../main/app/cli/command";
 import { addCluster } from "./postgresql-checks";
 import { installLikeRpm, killServer } from "./postgresql-site";
 import { openSite, siteSkipReason, type SiteHost } from "./site";
@@ -21,7 +21,7 @@ END`;
 
 /** Starts the CLI in a separate process, which is killed when the test ends. */
 function startCli(args: readonly string[]) {
-  const entry = resolve(import.meta.dirname, "../../../main/cli/index.ts");
+  const entry = resolve(import.meta.dirname, "../../../main/app/cli/index.ts");
   const child = spawn(process.execPath, ["--import", "tsx", entry, ...args]);
   const closed = once(child, "close");
   let output = "";

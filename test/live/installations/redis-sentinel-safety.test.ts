@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { redisSentinelEngine } from "../../../main/engine/redis-sentinel";
+import { redisSentinelEngine } from "../../../main/engines/redis/sentinel";
 import { createCaseRecorder } from "../record-case";
 import {
   addCluster,

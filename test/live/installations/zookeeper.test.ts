@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
+import { parseServiceControl } from "../../../main/engines/shared/control/service-control";
 import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { findLeader, getRefusalText, waitUntilHealthy, waitUntilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, siteSkipReason, type Site } from "./site";

@@ -7,7 +7,7 @@ import { startClient } from "../../../tools/drill/referee/client";
 import { getRefereeTarget } from "../../../tools/drill/referee/targets";
 import { createInstallation } from "../../../tools/lab/installation";
 import { startLab } from "../../../tools/lab/start-lab";
-import { startReceiver } from "../../unit/alerts/receiver";
+import { startReceiver } from "../../unit/reporting/alerts/receiver";
 import { chores } from "./chores";
 import { days } from "./days";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mysql } from "../../../main/engine/mysql";
+import { mysql } from "../../../main/engines/mysql";
 import { mariadbOptionFile } from "../../../tools/lab/clusters/mariadb";
 import { mysqlOptionFile } from "../../../tools/lab/clusters/mysql";
 import { buildInsertRowsSql, buildMysqlCommand, mysqlLogins } from "../../../tools/lab/clusters/mysql-host";

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import { refereeTargets } from "../../../tools/drill/referee/targets";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { checkProgramInstalled } from "../../../tools/setup/skipped-tests";

@@ -9,7 +9,7 @@ import { refereeTargets } from "../../../tools/drill/referee/targets";
 import { findInitProcess } from "../../../tools/lab/hosts/host";
 import { createInstallation } from "../../../tools/lab/installation";
 import { startLab } from "../../../tools/lab/start-lab";
-import { startReceiver } from "../../unit/alerts/receiver";
+import { startReceiver } from "../../unit/reporting/alerts/receiver";
 
 export const patient = { timeout: 300_000, interval: 2_000 };
 export const sharedHosts = ["p1", "p2", "p3"];

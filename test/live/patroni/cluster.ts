@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { DiscoveredCluster } from "../../../contract/model/inventory";
-import { patroni } from "../../../main/engine/patroni";
+import { patroni } from "../../../main/engines/postgresql/patroni";
 import { shouldRecordCase, openRecorder } from "../../../tools/record/recorder";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";

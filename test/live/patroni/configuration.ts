@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { patroni } from "../../../main/engine/patroni";
+import { patroni } from "../../../main/engines/postgresql/patroni";
 import { shouldRecordCase, openRecorder } from "../../../tools/record/recorder";
 import { createCertificateAuthority } from "../../../tools/lab/certificates";
 import { openLabConsole, summarizeRun } from "../../../tools/lab/console";

@@ -5,10 +5,10 @@ import { inflateRawSync } from "node:zlib";
 import { z } from "zod";
 import { ipcRequests } from "../../../contract/ipc/channels";
 import { includesRole, requestRoles } from "../../../contract/ipc/roles";
-import { serveRequest } from "../../../main/attach/serve-request";
-import { callTool } from "../../../main/cli/mcp/call-tool";
-import { tools } from "../../../main/cli/mcp/tools";
-import { loadSqlite } from "../../../main/store/sqlite-driver";
+import { serveRequest } from "../../../main/app/attach/serve-request";
+import { callTool } from "../../../main/app/cli/mcp/call-tool";
+import { tools } from "../../../main/app/cli/mcp/tools";
+import { loadSqlite } from "../../../main/base/store/sqlite-driver";
 
 const { DatabaseSync } = await loadSqlite();
 

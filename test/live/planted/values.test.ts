@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { buildSubjectKey } from "../../../contract/logic/acceptance";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
-import { runAsCaller } from "../../../main/ipc/caller";
+import { runAsCaller } from "../../../main/base/ipc/caller";
 import { openLabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
-import { startReceiver } from "../../unit/alerts/receiver";
+import { startReceiver } from "../../unit/reporting/alerts/receiver";
 import { inputs } from "./inputs";
 import { collectFiles, collectReplies, collectToolOutputs } from "./outputs";
 

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { postgresql } from "../../../main/engine/postgresql";
+import { postgresql } from "../../../main/engines/postgresql/replication";
 import { shouldRecordCase, openRecorder } from "../../../tools/record/recorder";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { spark } from "../../../main/engine/spark";
+import { spark } from "../../../main/engines/spark";
 import { listAvailableTargets, openLabConsole, summarizeRun, type LabConsole } from "../../../tools/lab/console";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import { createCaseRecorder } from "../record-case";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { allMembersTarget } from "../../../main/engine/shared/plans/rolling-restart";
+import { allMembersTarget } from "../../../main/engines/shared/plans/rolling-restart";
 import { listProblems } from "../../../tools/drill/operator";
 import { redisReplication } from "../../../tools/drill/referee/targets/redis";
 import { drillTargets } from "../../../tools/drill/targets";

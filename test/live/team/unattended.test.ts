@@ -3,7 +3,7 @@ import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { createInstallation } from "../../../tools/lab/installation";
 import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
 import { startLab } from "../../../tools/lab/start-lab";
-import { startReceiver } from "../../unit/alerts/receiver";
+import { startReceiver } from "../../unit/reporting/alerts/receiver";
 import { readRecord } from "../../../tools/lab/saved-state";
 
 const patient = { timeout: 75_000, interval: 300 };

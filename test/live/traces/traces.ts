@@ -1,7 +1,7 @@
 // Evenkeel must not make a sound server log a warning or an error, apart from those that docs/logs.md lists.
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
-import * as investigations from "../../../main/investigate/start";
+import * as investigations from "../../../main/monitor/investigate/start";
 import { openLabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 

@@ -1,6 +1,6 @@
 import { listGuides } from "../../../contract/logic/verification";
 import type { Guide, Instruction, VerificationStatus } from "../../../contract/model/verification";
-import { runCommand } from "../../../main/cli/command";
+import { runCommand } from "../../../main/app/cli/command";
 import type { LabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 import { getClusterId } from "../../../tools/lab/verification";

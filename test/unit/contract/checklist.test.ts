@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { listFindingTasks } from "../../../contract/logic/finding-tasks";
-import { buildFindingAssessment } from "../store/sample-assessments";
+import { buildFindingAssessment } from "../base/store/sample-assessments";
 
 it("lists a finding that several hosts share once, and leaves room for the others", () => {
   const assessment = buildFindingAssessment(0, "watch");

@@ -7,8 +7,8 @@ import {
   listRootCauseFindings,
 } from "../../../contract/logic/findings";
 import type { Finding, FindingCode } from "../../../contract/model/health";
-import { kafka } from "../../../main/engine/kafka";
-import { postgresql } from "../../../main/engine/postgresql";
+import { kafka } from "../../../main/engines/kafka";
+import { postgresql } from "../../../main/engines/postgresql/replication";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 const finding = (code: FindingCode, by: FindingCode | null): Finding => ({

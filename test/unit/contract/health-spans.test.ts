@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { listHealthSpans } from "../../../contract/logic/health-spans";
 import { getIncidentLengthMs, summarizePeriod } from "../../../contract/model/history/period";
-import { rateCells } from "../../../main/report/first-page/health-strip";
+import { rateCells } from "../../../main/reporting/report/first-page/health-strip";
 
 const level = (from: number, until: number, told) => ({
   fromMs: from * 1_000,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { findNewPlanBlockers } from "../../../contract/logic/suggested-actions";
-import { postgresql } from "../../../main/engine/postgresql";
+import { postgresql } from "../../../main/engines/postgresql/replication";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 it("reports blockers for an open plan from newer readings and ignores older readings", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { findRelatedClusters, groupRelatedClusters, findRootCauses } from "../../../contract/logic/platform";
-import { buildClusterSummary } from "../../../main/inventory/summary";
+import { buildClusterSummary } from "../../../main/fleet/inventory/summary";
 import { buildHostRows } from "../../../renderer/views/hosts/hosts-model";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 

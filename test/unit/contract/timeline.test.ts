@@ -3,7 +3,7 @@ import type { Finding } from "../../../contract/model/health";
 import type { EventActivePeriod } from "../../../contract/model/history/event-history";
 import { listFindingSpans, buildEventTimeline, listLeaderChanges } from "../../../contract/logic/timeline";
 import { explainTakeover } from "../../../contract/logic/explain-takeover";
-import { addEventTraits } from "../../../main/migrations/format-4/judge-events";
+import { addEventTraits } from "../../../main/base/migrations/format-4/judge-events";
 
 const minuteMs = 60_000;
 

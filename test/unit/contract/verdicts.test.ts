@@ -12,7 +12,7 @@ import {
 } from "../../../contract/logic/verdicts";
 import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../tools/setup/all-engines";
-import { extractMetricSamples } from "../../../main/store/metric-samples";
+import { extractMetricSamples } from "../../../main/base/store/metric-samples";
 import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const nowMs = 1_800_000_000_000;

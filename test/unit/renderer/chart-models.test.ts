@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { keepHoursOfDay, listHoursOfDay } from "../../../contract/logic/hours-of-day";
 import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
-import { formatCsv } from "../../../main/report/csv";
+import { formatCsv } from "../../../main/reporting/report/csv";
 import { chooseAxisTicks, placeTickLabels } from "../../../renderer/charts/axis-model";
 import { moveZoomRange } from "../../../renderer/charts/zoom-model";
 import {

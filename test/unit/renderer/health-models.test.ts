@@ -6,7 +6,7 @@ import { summarizeBackups } from "../../../contract/logic/statements/last-backup
 import { describeLeadership } from "../../../contract/logic/statements/leadership";
 import { listEngineTabs } from "../../../contract/logic/traits";
 import { engines } from "../../../tools/setup/all-engines";
-import { buildClusterSummary } from "../../../main/inventory/summary";
+import { buildClusterSummary } from "../../../main/fleet/inventory/summary";
 import { buildTrends } from "../../../renderer/charts/trend-model";
 import { getServerOutage, layOutTopology, listTreeMembers } from "../../../renderer/components/topology/topology-model";
 import { findClusterTab, listClusterPages, listClusterTabs } from "../../../renderer/state/route";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { healthLevelsBestFirst } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { findTimeGaps, buildHealthLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
-import { buildLagAssessment } from "../store/sample-assessments";
+import { buildLagAssessment } from "../base/store/sample-assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
 

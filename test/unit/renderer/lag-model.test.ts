@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { MetricHistory } from "../../../contract/model/history/metric-history";
-import { postgresql } from "../../../main/engine/postgresql";
-import { redisClusterEngine } from "../../../main/engine/redis-cluster";
+import { postgresql } from "../../../main/engines/postgresql/replication";
+import { redisClusterEngine } from "../../../main/engines/redis/cluster";
 import {
   selectLagMetrics,
   findLastKnownLag,

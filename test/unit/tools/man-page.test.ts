@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { commandRegistry } from "../../../main/cli/registry";
+import { commandRegistry } from "../../../main/app/cli/registry";
 import { commonMessages } from "../../../main/common-messages";
 import { buildManPage } from "../../../packaging/linux/man-page";
 

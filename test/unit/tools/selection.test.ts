@@ -48,18 +48,18 @@ const all = [...engines.flatMap((engine) => defineFile(engine, engine, rows)), .
 const required = findRequiredTests(all, engines);
 const select = (paths: string[] | null, tests = all, wanted = "changed") =>
   [...selectForCi(tests, engines, paths).verdicts].flatMap(([test, verdict]) => (verdict === wanted ? [test] : []));
-const getSource = (engine: string) => `main/engine/${engine}/health.ts`;
+const getSource = (engine: string) => `main/engines/${engine}/health.ts`;
 
 it.each([
   ["docs/engines/etcd.md", []],
-  ["main/engine/etcd/README.md", []],
+  ["main/engines/etcd/README.md", []],
   ["test/recordings/etcd/healthy/expected.json", []],
-  ["main/engine/flink/yarn.ts", ["flink"]],
+  ["main/engines/flink/yarn.ts", ["flink"]],
   ["tools/lab/clusters/flink-yarn.ts", ["flink"]],
   ["tools/lab/layers/hadoop/make.sh", ["hdfs", "yarn"]],
-  ["main/engine/shared/etcd-status.ts", [...engines, "core"]],
+  ["main/engines/shared/etcd-status.ts", [...engines, "core"]],
   ["renderer/app.tsx", ["app"]],
-  ["main/patch/start.ts", ["patch"]],
+  ["main/operations/patch/start.ts", ["patch"]],
   ["new-folder/file.ts", expect.arrayContaining([...engines, "ssh", "app"])],
 ])("a change to %s affects its areas", (path, areas) => {
   expect(listAffectedAreas(path, engines)).toEqual(areas);

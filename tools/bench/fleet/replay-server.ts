@@ -7,8 +7,8 @@ import { readFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import ssh2, { type Client, type ClientChannel, type Connection, type ServerChannel } from "ssh2";
-import { corkUntilNextTick } from "../../../main/cork";
-import { buildGuardedShellScript, shellLauncherCommand } from "../../../main/ssh/shell/launch";
+import { corkUntilNextTick } from "../../../main/base/cork";
+import { buildGuardedShellScript, shellLauncherCommand } from "../../../main/remote/ssh/shell/launch";
 import { waitForPostgresResults, waitForQuiet } from "./response-end";
 
 type Response = readonly {

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
-import type { KafkaMessageFields } from "../../../main/probe/wire/kafka/codec";
-import { openKafkaSession, type KafkaSession } from "../../../main/probe/wire/kafka/session";
-import { encodeBatch, noProducer } from "../../../main/probe/parse/kafka-records";
+import type { KafkaMessageFields } from "../../../main/remote/probe/wire/kafka/codec";
+import { openKafkaSession, type KafkaSession } from "../../../main/remote/probe/wire/kafka/session";
+import { encodeBatch, noProducer } from "../../../main/remote/probe/parse/kafka-records";
 import type { Lab } from "../../lab/start-lab";
 import type { DrillClient, DrillTarget } from "../drill-target";
 

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import type { KafkaMessageFields } from "../../../main/probe/wire/kafka/codec";
-import { openKafkaSession, type KafkaSession } from "../../../main/probe/wire/kafka/session";
+import type { KafkaMessageFields } from "../../../main/remote/probe/wire/kafka/codec";
+import { openKafkaSession, type KafkaSession } from "../../../main/remote/probe/wire/kafka/session";
 import type { ClusterRecipe, HostWithAddress } from "./cluster-recipe";
 
 interface KafkaHost {

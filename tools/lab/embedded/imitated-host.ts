@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { quoteShellArgs } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 import type { NodeAccount } from "./account";
 import type { EmbeddedNode } from "./node-layout";
 import type { NodeSandbox } from "./sandbox";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { connectToJournalHolder } from "../../../../main/cli/remote-core";
+import { connectToJournalHolder } from "../../../../main/app/cli/remote-core";
 import { startFleetSshd, writeFleetSshConfig } from "../../../../tools/bench/watched-fleet";
 import { findFreePort } from "../../../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../../../tools/lab/redis-process";
@@ -118,7 +118,7 @@ describe.runIf(canRun)("other runtimes", () => {
   it.each(versions)("the store's tests pass on Node %i", { timeout: 600_000 }, async (version) => {
     const node = join(await install("nodejs", version), "bin/node");
     const files = ["metrics", "metric-archive", "events", "assessments"].map(
-      (name) => `test/unit/store/${name}.test.ts`,
+      (name) => `test/unit/base/store/${name}.test.ts`,
     );
     const argv = ["node_modules/vitest/vitest.mjs", "run", "--maxWorkers", "1", ...files];
     const env = { PATH: process.env.PATH, HOME: directory, NO_COLOR: "1", VITE_CONFIG_NATIVE_IGNORE_WARNING: "true" };

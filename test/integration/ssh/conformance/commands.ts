@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { Command } from "../../../../main/ssh/access";
+import type { Command } from "../../../../main/remote/ssh/access";
 import { exited, limits, sh, summarizeOutput, type ConformanceCase } from "./helpers";
 
 function defineCommandCase(title: string, command: Command, expected: unknown): ConformanceCase {

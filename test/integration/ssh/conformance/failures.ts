@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { CommandOutput, HostSshClient } from "../../../../main/ssh/access";
+import type { CommandOutput, HostSshClient } from "../../../../main/remote/ssh/access";
 import { killIfRunning, listDescendantPids } from "../../../../tools/lab/sshd";
 import { startRelay } from "../relay";
 import { buildHostConfig, getErrorKind, type Transport, type TransportFixture } from "../transport-fixture";

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import type { PromptResponse } from "../../../../contract/model/inventory";
-import type { Command, CommandOutput, HostSshClient } from "../../../../main/ssh/access";
+import type { Command, CommandOutput, HostSshClient } from "../../../../main/remote/ssh/access";
 import { getErrorKind, type TestConnection, type Transport, type TransportFixture } from "../transport-fixture";
 
 /** A behaviour that both transports must share. The result of `run` must equal `expected` for each transport. */

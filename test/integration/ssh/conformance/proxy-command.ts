@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { SshError } from "../../../../main/ssh/ssh-error";
+import { SshError } from "../../../../main/remote/ssh/ssh-error";
 import { buildHostConfig, getErrorKind, type TransportFixture } from "../transport-fixture";
 import { isEchoed, limits, tryLogin, type ConformanceCase } from "./helpers";
 import { isAlive } from "../processes";

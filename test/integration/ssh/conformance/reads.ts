@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { expect } from "vitest";
-import type { HostSshClient } from "../../../../main/ssh/access";
+import type { HostSshClient } from "../../../../main/remote/ssh/access";
 import { buildHostConfig, getErrorKind } from "../transport-fixture";
 import { exited, limits, type ConformanceCase } from "./helpers";
 

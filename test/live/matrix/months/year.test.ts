@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { createInstallation } from "../../../../tools/lab/installation";
 import { checkLabRequirements, startLab } from "../../../../tools/lab/start-lab";
-import { startReceiver } from "../../../unit/alerts/receiver";
+import { startReceiver } from "../../../unit/reporting/alerts/receiver";
 import { clusters, passwords } from "./year-clusters";
 
 const patient = { timeout: 300_000, interval: 8_000 };

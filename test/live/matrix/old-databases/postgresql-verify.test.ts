@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
-import { openPageChunk } from "../../../../main/engine/shared/postgresql-server/verify/table-chunks";
-import { parseSqlRows } from "../../../../main/probe/parse/rows";
+import { openPageChunk } from "../../../../main/engines/postgresql/server/verify/table-chunks";
+import { parseSqlRows } from "../../../../main/remote/probe/parse/rows";
 import { startLab } from "../../../../tools/lab/start-lab";
 import { needsLab } from "../../verify/helpers";
 

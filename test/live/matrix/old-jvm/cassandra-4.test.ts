@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { cassandra } from "../../../../main/engine/cassandra";
+import { cassandra } from "../../../../main/engines/cassandra";
 import { startLab, checkLabRequirements, type Lab } from "../../../../tools/lab/start-lab";
 import { getMemberMetric, LiveRing, listCassandraFindings } from "../../cassandra-ring";
 import { openLabConsole, summarizeRun, type LabConsole } from "../../../../tools/lab/console";

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { cassandra } from "../../../../main/engine/cassandra";
+import { cassandra } from "../../../../main/engines/cassandra";
 import { asSuperuser, queryCassandra, waitForSchemaAgreement } from "../../../../tools/lab/cassandra-client";
 import { cassandraPassword } from "../../../../tools/lab/clusters/cassandra-java8";
 import { listAvailableTargets, openLabConsole, summarizeRun, type LabConsole } from "../../../../tools/lab/console";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { flink } from "../../../../main/engine/flink";
+import { flink } from "../../../../main/engines/flink";
 import { flinkVersions } from "../../../../tools/lab/clusters/flink-host";
 import { openLabConsole, type LabConsole } from "../../../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../../../tools/lab/start-lab";

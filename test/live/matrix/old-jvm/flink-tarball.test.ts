@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { parseServiceControl } from "../../../../main/engine/shared/control/service-control";
+import { parseServiceControl } from "../../../../main/engines/shared/control/service-control";
 import { listAvailableTargets, summarizeFindings, type LabConsole } from "../../../../tools/lab/console";
 import { checkLabRequirements } from "../../../../tools/lab/start-lab";
 import { driveRecoveries } from "../../flink/recovery-console";

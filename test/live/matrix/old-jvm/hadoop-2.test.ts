@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hdfs } from "../../../../main/engine/hdfs";
-import { yarn } from "../../../../main/engine/yarn";
+import { hdfs } from "../../../../main/engines/hdfs";
+import { yarn } from "../../../../main/engines/yarn";
 import { buildHadoopLoginScript, hadoop2Home, hadoop2Version } from "../../../../tools/lab/clusters/hadoop-2";
 import {
   listAvailableTargets,

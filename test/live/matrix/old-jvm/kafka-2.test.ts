@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { kafka } from "../../../../main/engine/kafka";
-import { getMetricNumber } from "../../../../main/engine/shared/views/metric-values";
+import { kafka } from "../../../../main/engines/kafka";
+import { getMetricNumber } from "../../../../main/engines/shared/views/metric-values";
 import { kafka2 } from "../../../../tools/lab/clusters/kafka";
 import { openLabConsole, summarizeFindings, summarizeRun, type LabConsole } from "../../../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../../../tools/lab/start-lab";

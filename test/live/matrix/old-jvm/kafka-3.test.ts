@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { kafka } from "../../../../main/engine/kafka";
+import { kafka } from "../../../../main/engines/kafka";
 import { listOfferedActions } from "../../../support/altered";
 
 import { startLab, checkLabRequirements, type Lab } from "../../../../tools/lab/start-lab";

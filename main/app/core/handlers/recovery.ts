@@ -1,0 +1,73 @@
+import { findCommandPassword } from "../../../../contract/logic/command-passwords";
+import { listRequestedCommands } from "../../../../contract/logic/custom-commands";
+import type { PlanResponse } from "../../../../contract/model/recovery";
+import { listBlindSpots } from "../../../monitor/investigate/blind-spots";
+import type { IpcRequestHandlers } from "../../../base/ipc/dispatch";
+import { planOnTrial, summarizePlan } from "../../../recovery/preflight/plan-summary";
+import { runPreflight } from "../../../recovery/preflight/preflight";
+import { addDependencyWarning } from "../../../operations/platform/handlers";
+import { buildResumeOptions } from "../../../operations/platform/planned-stops";
+import { addJobWarnings } from "../../../monitor/jobs/start";
+import { addBackupsToPlan } from "../../../monitor/backups/handlers";
+import type { HandlerDeps } from "./handler-deps";
+import type { SharedHandlerFunctions } from "../../../fleet/inventory/request-helpers";
+
+type RequestName = Extract<keyof IpcRequestHandlers, `${"recovery" | "preflight" | "plan-summary"}:${string}`>;
+
+/** Creates the handlers that plan, approve and resolve recoveries. */
+export function createRecoveryHandlers(
+  deps: HandlerDeps,
+  { getCluster }: SharedHandlerFunctions,
+): Pick<IpcRequestHandlers, RequestName> {
+  /** Any other recovery outranks an operation in progress. A rolling restart is planned work itself. */
+  function refuseBesideOperation(response: PlanResponse): void {
+    if (response.state === "planned" && response.plan.rolling !== undefined)
+      deps.operations.refuseWhileBusy([getCluster(response.plan.clusterId)]);
+  }
+
+  return {
+    "preflight:run": ({ clusterId }) => {
+      deps.fleet.syncLogins();
+      return runPreflight(deps, getCluster(clusterId));
+    },
+    "preflight:blind-spots": ({ clusterId }) => listBlindSpots(deps, getCluster(clusterId)),
+    "preflight:suggestions": async ({ clusterId }) => {
+      const assessment = deps.monitor.latest(getCluster(clusterId).clusterId);
+      if (assessment === null) return [];
+      await deps.suggestions.check(assessment, true);
+      return deps.suggestions.apply(assessment).recoveries;
+    },
+    "plan-summary:read": async ({ clusterId, ...choice }) => {
+      const response = await planOnTrial(deps, getCluster(clusterId), choice);
+      return summarizePlan(await addBackupsToPlan(deps, addJobWarnings(deps, addDependencyWarning(deps, response))));
+    },
+    "recovery:plan": async ({ clusterId, action, target, options }) => {
+      const [password] = listRequestedCommands({ options }).flatMap((one) => findCommandPassword(one) ?? []);
+      if (password !== undefined) return { state: "refused", objections: [password] };
+      deps.fleet.syncLogins();
+      const traits = deps.getEngineForCluster(getCluster(clusterId)).listRecoveryTraits(action);
+      const usesPlannedStop = traits.includes("resumes-jobs") && !options?.["savepoints"];
+      const chosen = usesPlannedStop ? buildResumeOptions(deps.plannedStops.find(clusterId)) : options;
+      const response = await deps.runner.plan(getCluster(clusterId), action, target, chosen);
+      refuseBesideOperation(response);
+      return addBackupsToPlan(deps, addJobWarnings(deps, addDependencyWarning(deps, response)));
+    },
+    "recovery:plan-rest": async ({ runId }) => {
+      deps.fleet.syncLogins();
+      const response = await deps.runner.planRest(runId);
+      refuseBesideOperation(response);
+      return addBackupsToPlan(deps, response);
+    },
+    "recovery:plan-undo": async ({ runId }) => {
+      deps.fleet.syncLogins();
+      return addBackupsToPlan(deps, await deps.runner.planUndo(runId));
+    },
+    "recovery:approve": ({ planId, fingerprint, typed, reason }) =>
+      deps.runner.approve(planId, fingerprint, typed, reason),
+    "recovery:stop": ({ runId }) => Promise.resolve(deps.runner.stop(runId)),
+    "recovery:resolve": ({ runId }) => deps.runner.resolve(runId),
+    "recovery:acknowledge": ({ runId, note }) => Promise.resolve(deps.runner.acknowledge(runId, note)),
+    "recovery:journal": () => Promise.resolve({ barred: deps.runner.barred(), problem: deps.runner.journalProblem() }),
+    "recovery:runs": ({ clusterId }) => Promise.resolve([...deps.runner.runs(clusterId)]),
+  };
+}

@@ -1,9 +1,0 @@
-import { declareTraits, type TraitDeclarations } from "../api/traits";
-import { redisServerTraits } from "../shared/redis-server/traits";
-
-const own: TraitDeclarations = {
-  copies: ["redis-cluster/table.shards", "redis-cluster/table.openSlots"],
-  "must-agree": ["redis-cluster/claim.currentEpoch", "redis-cluster/claim.knownNodes"],
-};
-
-export const traits = declareTraits("redis-cluster", own, redisServerTraits);

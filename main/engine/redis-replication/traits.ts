@@ -1,6 +1,0 @@
-import { declareTraits, type TraitDeclarations } from "../api/traits";
-import { redisServerTraits } from "../shared/redis-server/traits";
-
-const own: TraitDeclarations = {};
-
-export const traits = declareTraits("redis-replication", own, redisServerTraits);

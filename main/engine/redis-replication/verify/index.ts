@@ -1,7 +1,0 @@
-import { createRedisComparison } from "../../shared/redis-server/verify";
-import { findSoleMaster, type ReplicationSnapshot } from "../snapshot";
-
-export const replicationComparison = createRedisComparison<ReplicationSnapshot>(
-  ({ servers }) => servers,
-  (snapshot) => [{ name: "", master: findSoleMaster(snapshot), servers: snapshot.servers }],
-);

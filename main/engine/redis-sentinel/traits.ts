@@ -1,8 +1,0 @@
-import { declareTraits, type TraitDeclarations } from "../api/traits";
-import { redisServerTraits } from "../shared/redis-server/traits";
-
-const own: TraitDeclarations = {
-  "must-agree": ["redis-sentinel/claim.configEpoch", "redis-sentinel/claim.replicas", "redis-sentinel/claim.sentinels"],
-};
-
-export const traits = declareTraits("redis-sentinel", own, redisServerTraits);

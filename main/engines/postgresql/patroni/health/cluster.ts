@@ -1,0 +1,141 @@
+import { createMessage } from "../../../../../contract/i18n/message";
+import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
+import {
+  createMemberRule,
+  listProbeResponseIds,
+  joinMemberNames,
+  createClusterRule,
+  createSuspectedProblemRule,
+  type PatroniHealthRule,
+} from "./rule";
+import { listRespondingMembers, findSoleLeader } from "../snapshot";
+import { isDcsDown, isDcsHealthCheckTrustworthy, assessDcsAvailability } from "../dcs";
+import { listFailoverCandidates } from "../safety/index";
+
+const flappingChangesPerDay = 3;
+const dayMs = 24 * 60 * 60_000;
+/**
+ * The allowed clock skew between a member's host and the computer that runs Evenkeel. It is added to Patroni's `ttl`
+ * setting when deciding whether the member's last contact with the DCS is too old.
+ */
+const clockToleranceMs = 60_000;
+
+/** Health rules for failover readiness and cluster configuration. */
+export const clusterHealthRules: readonly PatroniHealthRule[] = [
+  createSuspectedProblemRule("patroni/NoCandidate", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    const others = snapshot.members.filter(({ member }) => member !== leader?.member);
+    if (leader === null || others.length === 0 || listFailoverCandidates(snapshot).length > 0) return null;
+    const possibleCandidates = listCandidatesWithUnknownState(snapshot).join(", ");
+    return possibleCandidates === ""
+      ? { facts: { leader: leader.member, others: joinMemberNames(others) } }
+      : {
+          facts: { leader: leader.member, others: possibleCandidates },
+          unconfirmedReason: createMessage("patroni/candidates-not-seen", { members: possibleCandidates }),
+        };
+  }),
+  createClusterRule("patroni/Paused", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isPaused);
+    if (reporting.length === 0) return null;
+    return { facts: { members: joinMemberNames(reporting) }, evidence: listProbeResponseIds(reporting, "status") };
+  }),
+  createClusterRule("patroni/SynchronousMissing", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
+      return null;
+    const { isStrict } = snapshot.settings;
+    return {
+      facts: { leader: leader.member },
+      level: isStrict ? "critical" : "degraded",
+      evidence: [leader.cluster.evidence.id],
+    };
+  }),
+  createClusterRule("patroni/SynchronousTooFew", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
+    const has = listSynchronousStandbys(snapshot).length;
+    const configured = snapshot.settings.synchronousCount;
+    if (has === 0 || has >= configured) return null;
+    return {
+      facts: { leader: leader.member, has, wanted: configured },
+      evidence: listProbeResponseIds([leader], "cluster", "settings"),
+    };
+  }),
+  createClusterRule("patroni/FailsafeActive", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isFailsafeActive);
+    return reporting.length === 0
+      ? null
+      : { facts: { members: joinMemberNames(reporting) }, evidence: listProbeResponseIds(reporting, "status") };
+  }),
+  {
+    code: "patroni/StoreUnwell",
+    find: (snapshot) => {
+      const { lost, isLost } = assessDcsAvailability(snapshot);
+      if (lost === 0 || isLost) return [];
+      return snapshot.members
+        .filter((member) => isDcsHealthCheckTrustworthy(member) && isDcsDown(member.store))
+        .map(({ member, memberConfig, store }) => ({
+          subject: { kind: "member", member },
+          facts: {
+            member,
+            kind: memberConfig.settings.storeKind,
+            store: `${memberConfig.settings.storeHost}:${memberConfig.settings.storePort}`,
+          },
+          evidence: [store.evidence.id],
+        }));
+    },
+  },
+  createMemberRule("patroni/StoreNotSeen", ({ status, isDcsStalled }, { settings }) => {
+    if (status.kind !== "value" || status.value.storeSeenAt === null || settings === null || !isDcsStalled) return null;
+    const ageMs = status.evidence.takenAt - status.value.storeSeenAt;
+    return ageMs > settings.ttlMs + clockToleranceMs ? { facts: { ageMs, ttlMs: settings.ttlMs } } : null;
+  }),
+  createMemberRule("patroni/NotListed", (member, { view }) =>
+    view !== null && member.listed === null ? { of: "cluster" } : null,
+  ),
+  {
+    code: "patroni/MemberUnknownHere",
+    findsUnmonitored: true,
+    find: ({ view, members }) =>
+      (view?.members ?? [])
+        .filter(({ name }) => !members.some((member) => member.name === name))
+        .map(({ name, host }) => ({
+          subject: { kind: "object", object: name, member: name },
+          facts: { name, host: host ?? "?" },
+          evidence: listProbeResponseIds(members, "cluster"),
+        })),
+  },
+  createMemberRule("patroni/PendingRestart", ({ status }) =>
+    status.kind === "value" && status.value.needsRestart ? {} : null,
+  ),
+  createMemberRule("patroni/WatchdogFailed", ({ status }) =>
+    status.kind === "value" && status.value.hasWatchdogFailed ? {} : null,
+  ),
+  createClusterRule("patroni/SwitchoverScheduled", ({ view }) =>
+    view?.scheduledSwitchover == null
+      ? null
+      : { facts: { at: Date.parse(view.scheduledSwitchover.at), to: view.scheduledSwitchover.to } },
+  ),
+  createClusterRule("patroni/LeaderChanging", (snapshot) => {
+    const sourceMember = findSoleLeader(snapshot) ?? listRespondingMembers(snapshot)[0];
+    if (sourceMember?.history.kind !== "value") return null;
+    const { takenAt, id } = sourceMember.history.evidence;
+    const recent = sourceMember.history.value.filter(({ at }) => at !== null && takenAt - at < dayMs).length;
+    return recent < flappingChangesPerDay ? null : { facts: { changes: recent }, evidence: [id] };
+  }),
+  createClusterRule("patroni/TimesUnsafe", ({ settings, members }) => {
+    if (settings === null || settings.loopWaitMs + 2 * settings.retryTimeoutMs <= settings.ttlMs) return null;
+    const { ttlMs, loopWaitMs, retryTimeoutMs } = settings;
+    return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: listProbeResponseIds(members, "settings") };
+  }),
+  createMemberRule("patroni/KeepsRestarting", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
+  createClusterRule("patroni/VersionsDiffer", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot);
+    if (new Set(reporting.map(({ memberState }) => memberState.status.version)).size < 2) return null;
+    return {
+      facts: {
+        members: reporting.map(({ member, memberState }) => `${member}: ${memberState.status.version}`).join(", "),
+      },
+    };
+  }),
+];

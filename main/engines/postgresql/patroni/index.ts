@@ -1,0 +1,146 @@
+import { defineEngine } from "../../api/engine";
+import { createConditionEvaluator } from "../../api/recovery";
+import { patroniCanary } from "./canary";
+import { findings } from "./findings";
+import { totals } from "./totals";
+import { patroniBackups } from "./backups";
+import { readPostgresqlLoad } from "../../shared/load/postgresql";
+import { computePatroniBalance } from "./views/balance";
+import { checkPatroniConsistency } from "./views/consistency";
+import { patroniDiscovery } from "./discovery";
+import { patroniHealthRules } from "./health";
+import { isSettledByOnePoll } from "./settled";
+import { patroniLogs } from "./logs";
+import { listPatroniMembers } from "./views/members";
+import { listPatroniPeerLinks } from "./peer-links";
+import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
+import { patroniClientRoutingAdapter } from "./client-routing";
+import { mergeWithSharedMessages } from "../../shared/messages";
+import { postgresqlServerMessages } from "../server/messages";
+import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";
+import { patroniAddressCheck } from "./own-addresses";
+import { patroniPreflight } from "./preflight";
+import { createPatroniProbes } from "./probes";
+import { attestedFailoverAction, failoverAction } from "./recovery/failover";
+import { patroniComparison } from "./verify";
+import { startCluster } from "./recovery/start-cluster";
+import { continueWithoutLost } from "./recovery/lost-majority";
+import { fenceOldLeader } from "./recovery/fence";
+import { patroniConditionChecks, conditions } from "./recovery/conditions";
+import { pausePatroniAction, resumePatroniAction } from "./recovery/pause";
+import { reinitializeReplica } from "./recovery/reinitialize";
+import { demoteSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
+import { restartPostgresAction } from "./recovery/restart-server";
+import { postgresRollingRestartAction, patroniRollingRestart } from "./recovery/rolling-restart";
+import { disableSynchronousMode, enableSynchronousMode } from "./recovery/synchronous";
+import { switchoverAction } from "./recovery/switchover";
+import { patroniSettings, buildPostgresLogin } from "./settings";
+import { buildPatroniSnapshot, type PatroniSnapshot } from "./snapshot";
+import { stopCluster } from "./recovery/stop-cluster";
+import { assessPatroniFailureImpact } from "./failure-impact";
+import { patroniVersions } from "./versions";
+import { computePatroniTolerance } from "./tolerance";
+import { patroniSafety } from "./safety/index";
+import { listPatroniPositions, listPatroniReplicaPositions } from "./data-positions";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { createEndSessionAction } from "../server/end-session";
+import { createResumeReplayAction } from "../server/resume-replay";
+import { listPausedStandbys, patroniDiagnostics } from "./diagnostics";
+import { traits } from "./traits";
+import { inspectPatroniReboot } from "./reboot";
+import { createCancelAction } from "../server/activity/cancel-statements";
+import { listActivity, listKeyLimits } from "../server/activity/record";
+
+const messages = mergeWithSharedMessages(
+  "patroni",
+  { en, "zh-CN": zhCN },
+  postgresqlServerMessages,
+  addressCheckMessages,
+  clientRoutingMessages,
+);
+
+/**
+ * The engine for PostgreSQL clusters managed by Patroni. It uses Patroni's REST API and was tested with Patroni 3.0.
+ */
+export const patroni = defineEngine(
+  withAddressCheck(
+    patroniAddressCheck,
+    withClientRouting(patroniClientRoutingAdapter, {
+      id: "patroni",
+      settings: patroniSettings,
+      messages,
+      traits,
+      findings,
+      totals,
+      startRank: 60,
+      discovery: patroniDiscovery,
+      keyMetrics: ["figure.transactions", "figure.lag", "figure.connections", "figure.lockWaits"],
+      hasShapes: true,
+      probes: createPatroniProbes,
+      snapshot: buildPatroniSnapshot,
+      members: listPatroniMembers,
+      peerLinks: listPatroniPeerLinks,
+      canary: patroniCanary,
+      versions: patroniVersions,
+      provides: "postgresql",
+      dependencies: ({ settings: { storeKind, storeHost } }) => ({
+        ...(storeKind === "zookeeper" && { zookeeper: "" }),
+        ...(storeKind.startsWith("etcd") && { etcd: storeHost }),
+      }),
+      // In failsafe mode the leader stays as long as it reaches every other member.
+      survivesWithout: (snapshot, _service, ended) => snapshot.settings?.isFailsafe === true && ended.size === 0,
+      health: patroniHealthRules,
+      readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
+      isSettledByOnePoll,
+      listPositions: listPatroniPositions,
+      listReplicaPositions: listPatroniReplicaPositions,
+      activity: ({ members }) => listActivity("patroni", members, (one) => one.server),
+      limits: ({ members }) => members.flatMap((one) => listKeyLimits("patroni", one, one.server)),
+      balance: computePatroniBalance,
+      consistency: checkPatroniConsistency,
+      comparison: () => patroniComparison,
+      tolerance: computePatroniTolerance,
+      inspectReboot: inspectPatroniReboot,
+      failureImpact: assessPatroniFailureImpact,
+      logs: patroniLogs,
+      diagnostics: patroniDiagnostics,
+      backups: patroniBackups,
+      recoveries: [
+        startCluster,
+        switchoverAction,
+        failoverAction,
+        attestedFailoverAction,
+        enableSynchronousMode,
+        disableSynchronousMode,
+        pausePatroniAction,
+        resumePatroniAction,
+        reinitializeReplica,
+        restartPostgresAction,
+        postgresRollingRestartAction,
+        patroniRollingRestart,
+        restartPatroni,
+        fenceOldLeader,
+        continueWithoutLost,
+        demoteSecondPrimary,
+        createResumeReplayAction("patroni", listPausedStandbys, conditions.replayRuns),
+        createCancelAction(
+          "patroni",
+          ({ members }: PatroniSnapshot) => members,
+          ({ memberConfig }) => buildPostgresLogin(memberConfig),
+          conditions.noLongStatement,
+        ),
+        createEndSessionAction(
+          "patroni",
+          ({ members }: PatroniSnapshot) => members,
+          ({ memberConfig }) => buildPostgresLogin(memberConfig),
+          conditions.blocksNobody,
+        ),
+        stopCluster,
+      ],
+      safety: patroniSafety,
+      preflight: patroniPreflight,
+      evaluateCondition: createConditionEvaluator(patroniConditionChecks),
+    }),
+  ),
+);

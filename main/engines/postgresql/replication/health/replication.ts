@@ -1,0 +1,218 @@
+import { createMessage } from "../../../../../contract/i18n/message";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../../api/rules";
+import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
+import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
+import {
+  isLogShippingStandby,
+  isDelayedStandby,
+  isReplayPaused,
+  listPrimaries,
+  getReceivedWalPosition,
+  findSolePrimary,
+  findUpstreamServer,
+  listStandbys,
+  formatUpstreamName,
+  explainMissingWalReceiver,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "../snapshot";
+import { toAffectedMember } from "./subjects";
+
+/** Health rules that check whether the standbys are keeping up with the primary. */
+export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
+  {
+    code: "postgresql/StandbyNotStreaming",
+    find: (snapshot) =>
+      listStandbys(snapshot)
+        .filter(
+          ({ memberState }) =>
+            memberState.state.receiver?.status !== "streaming" && !isLogShippingStandby(memberState.state),
+        )
+        .filter((server) => !connectsAfterDelay(snapshot, server))
+        .map((server) => ({
+          subject: toAffectedMember(server),
+          facts: {
+            member: server.member,
+            upstream: formatUpstreamName(server.memberState.state, snapshot.servers),
+          },
+          evidence: [server.state.evidence.id],
+          ...(server.memberState.state.activity === null && {
+            unconfirmedReason: explainMissingWalReceiver(server.memberState.state),
+          }),
+        })),
+  },
+  {
+    code: "postgresql/DelayedStandbyWaits",
+    find: (snapshot) =>
+      listStandbys(snapshot)
+        .filter((server) => connectsAfterDelay(snapshot, server))
+        .map((server) => ({
+          subject: toAffectedMember(server),
+          facts: { member: server.member },
+          evidence: [server.replay.evidence.id, server.state.evidence.id],
+        })),
+  },
+  {
+    code: "postgresql/FollowsAnother",
+    find: (snapshot) =>
+      listStandbysOfClonedPrimary(snapshot).map((server) => {
+        const { state } = server;
+        const upstream = state.kind === "value" ? formatUpstreamName(state.value, snapshot.servers) : "?";
+        const primary = findSolePrimary(snapshot)?.member ?? "?";
+        return {
+          subject: toAffectedMember(server),
+          facts: { member: server.member, upstream, primary },
+          evidence: [state.evidence.id],
+        };
+      }),
+  },
+  {
+    code: "postgresql/TimelineDiffers",
+    find: (snapshot) => {
+      const primary = findSolePrimary(snapshot);
+      if (primary === null) return [];
+      return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
+        const { timeline } = server.memberState.state;
+        if (timeline === null || timeline === primary.memberState.state.timeline) return [];
+        const params = {
+          member: server.member,
+          timeline,
+          primary: primary.member,
+          primaryTimeline: primary.memberState.state.timeline ?? 0,
+        };
+        return [
+          {
+            subject: toAffectedMember(server),
+            facts: params,
+            evidence: [server.state.evidence.id, primary.state.evidence.id],
+          },
+        ];
+      });
+    },
+  },
+  {
+    code: "postgresql/ReplicaLagging",
+    find: (snapshot) => {
+      const primary = findSolePrimary(snapshot);
+      if (primary?.memberState.state.writeBytes == null) return [];
+      const { writeBytes } = primary.memberState.state;
+      return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
+        const received = getReceivedWalPosition(server);
+        if (received === null) return [];
+        const lagBytes = writeBytes - received;
+        return [
+          {
+            subject: toAffectedMember(server),
+            facts: { member: server.member, lagBytes },
+            evidence: [server.state.evidence.id, primary.state.evidence.id],
+            measured: { "wal-lag": lagBytes },
+          },
+        ];
+      });
+    },
+  },
+  {
+    code: "postgresql/ReplayPaused",
+    find: (snapshot) =>
+      listStandbys(snapshot)
+        .filter(isReplayPaused)
+        .map((server) => ({
+          subject: toAffectedMember(server),
+          facts: { member: server.member, bytes: getReplayLagBytes(server), ...getResumeAdvice(server) },
+          evidence: [server.replay.evidence.id, server.state.evidence.id],
+        })),
+  },
+  {
+    code: "postgresql/ReplayBehind",
+    find: (snapshot) =>
+      listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
+        const bytes = getReplayLagBytes(server);
+        const lateMs = getExcessReplayLagMs(server);
+        // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
+        const measured = { "replay-lag": lateMs, ...(!isDelayedStandby(server) && { "wal-lag": bytes }) };
+        return [
+          {
+            subject: toAffectedMember(server),
+            facts: { member: server.member, bytes },
+            evidence: [server.replay.evidence.id, server.state.evidence.id],
+            measured,
+          },
+        ];
+      }),
+  },
+  {
+    code: "postgresql/CommitsHang",
+    find: (snapshot) =>
+      listPrimaries(snapshot).flatMap((server): readonly DetectedProblem[] => {
+        const { member, hungCommits } = server;
+        if (hungCommits === null || hungCommits === 0 || lacksSynchronousStandbys(snapshot, server)) return [];
+        const params = { member, waiting: hungCommits, wanted: server.memberState.state.synchronousStandbyNames };
+        return [{ subject: toAffectedMember(server), facts: params, evidence: [server.state.evidence.id] }];
+      }),
+  },
+  {
+    code: "postgresql/SynchronousStandbyMissing",
+    find: (snapshot) =>
+      listPrimaries(snapshot).flatMap((server): readonly ConfirmedOrSuspectedProblem[] => {
+        const syncRequirement = getSyncStandbyCommitRequirement(server.memberState.state);
+        if (syncRequirement === null || server.replication.kind !== "value") return [];
+        const has = countSynchronousStandbys(snapshot, server, server.replication.value);
+        const { needs } = syncRequirement;
+        const { activity } = server.memberState.state;
+        const detection = {
+          subject: toAffectedMember(server),
+          evidence: [server.replication.evidence.id, server.state.evidence.id],
+        };
+        const params = { member: server.member, ...syncRequirement };
+        if (activity === null) {
+          const unconfirmedReason = createMessage("postgresql/sessions-not-seen");
+          return [{ ...detection, facts: { ...params, has: "?", waiting: "?" }, unconfirmedReason }];
+        }
+        return has >= needs ? [] : [{ ...detection, facts: { ...params, has, waiting: activity.commitWaitCount } }];
+      }),
+  },
+];
+
+/**
+ * Returns true if fewer synchronous standbys are streaming from the primary than `synchronous_standby_names` requires.
+ */
+function lacksSynchronousStandbys(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
+  const { memberState, replication } = server;
+  if (memberState.kind !== "primary" || replication.kind !== "value") return false;
+  return (
+    countSynchronousStandbys(snapshot, server, replication.value) <
+    (getSyncStandbyCommitRequirement(memberState.state)?.needs ?? 0)
+  );
+}
+
+/**
+ * Chooses the remedy message for a standby whose WAL replay is paused. If a recovery target is set, the message warns
+ * that resuming replay would promote the standby to a second primary.
+ */
+function getResumeAdvice({ replay }: PostgresServerSnapshot): Readonly<Record<string, string>> {
+  const target = replay.kind === "value" ? replay.value.target : null;
+  return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
+}
+
+function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
+  if (memberState.kind !== "standby") return 0;
+  const { receiveBytes, replayBytes } = memberState.state;
+  return receiveBytes === null || replayBytes === null ? 0 : Math.max(0, receiveBytes - replayBytes);
+}
+
+/**
+ * Returns the replay lag in milliseconds, minus recovery_min_apply_delay. Returns 0 if the standby has replayed all the
+ * WAL that it had received by the previous poll. Without that exception an idle cluster would appear to lag, because
+ * lag is measured as the age of the last replayed transaction.
+ */
+function getExcessReplayLagMs({ replay, isReplayStalled }: PostgresServerSnapshot): number {
+  return replay.kind !== "value" || !isReplayStalled ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;
+}
+
+/** A standby starts its WAL receiver only when it has replayed the WAL that it holds, which takes up to its apply delay. */
+function connectsAfterDelay({ servers }: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
+  const { memberState, replay } = server;
+  if (memberState.kind !== "standby" || replay.kind !== "value" || !replay.value.awaitsDelay) return false;
+  const upstream = findUpstreamServer(memberState.state, servers);
+  return memberState.state.receiver === null && upstream?.state.kind === "value";
+}

@@ -1,0 +1,220 @@
+import type { EvidenceId } from "../../../../../contract/model/metric";
+import { createMessage, type MessageCode, type Message } from "../../../../../contract/i18n/message";
+import type { SuspectedProblem, FindingRule } from "../../../api/rules";
+import type { Reading } from "../../../../remote/probe/probe";
+import { hasReadingFailed } from "../../../shared/health/failed-readings";
+import { isMemberStateUnknown, listMembersInUnknownState } from "../../../shared/process/member-process";
+import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
+import { isExhausted } from "../../server/health";
+import {
+  isExhaustedPrimary,
+  isPrimaryStartingOrStopping,
+  listPrimaries,
+  detectUnmonitoredPrimary,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "../snapshot";
+import { findSystemIdMismatches } from "../history/system-identifiers";
+import { wholeClusterResource, applyCheckToEveryServer, toAffectedMember } from "./subjects";
+import { describeDataFiles } from "../../server/data-files";
+import { adviseOnTotalLoss } from "../../../shared/safety/total-loss";
+
+const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>
+  servers.map((server) => server.member).join(", ");
+
+/** Health rules for the state of each server and for the number of primaries. */
+export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
+  {
+    code: "postgresql/NoPrimary",
+    find: (snapshot) => {
+      if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isExhaustedPrimary)) return [];
+      const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
+      const unknown = listMembersInUnknownState(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
+      const downServers = snapshot.servers.filter((one) => isDown(one) || isPrimaryStartingOrStopping(one));
+      const elsewhere = downServers.some(isPrimaryStartingOrStopping) ? null : detectUnmonitoredPrimary(snapshot);
+      const hasOnlyStandbys =
+        unknown.length === 0 && (elsewhere === null ? downServers.length === 0 : downServers.every(isDown));
+      const params = {
+        gone: joinServerNames(downServers),
+        ...describeUnknownServers(unknown),
+        ...(snapshot.servers.length === 1 && { topology: "single" }),
+        ...adviseOnTotalLoss(snapshot.servers.map(({ dataFiles }) => describeDataFiles(dataFiles))),
+        ...(hasOnlyStandbys && { topology: "standbys", headline: "postgresql/no-primary.standbys" }),
+      };
+      if (unknown.length === 0 && elsewhere === null)
+        return [{ subject: wholeClusterResource, facts: params, evidence }];
+      const unconfirmedReason =
+        elsewhere ?? createMessage("postgresql/not-all-seen", { members: joinServerNames(unknown) });
+      return [{ subject: wholeClusterResource, facts: params, evidence, unconfirmedReason }];
+    },
+  },
+  {
+    code: "postgresql/TwoPrimaries",
+    find: (snapshot) => {
+      const primaries = listPrimaries(snapshot);
+      if (primaries.length < 2) return [];
+      return [
+        {
+          subject: wholeClusterResource,
+          facts: { members: joinServerNames(primaries) },
+          evidence: primaries.map((server) => server.state.evidence.id),
+        },
+      ];
+    },
+  },
+  {
+    code: "postgresql/SystemIdentifierDiffers",
+    find: (snapshot) => {
+      const mismatchedServers = findSystemIdMismatches(snapshot);
+      if (mismatchedServers?.length === 0) return [];
+      const identifiers = snapshot.servers.flatMap((server) =>
+        server.state.kind === "value" ? [{ server, id: server.state.value.systemIdentifier }] : [],
+      );
+      const params = {
+        who: `postgresql/strangers.${mismatchedServers === null ? "undecided" : "odd"}`,
+        odd: joinServerNames(mismatchedServers ?? []),
+        members: identifiers.map(({ server, id }) => `${server.member}: ${id}`).join(", "),
+      };
+      return [
+        {
+          subject: wholeClusterResource,
+          facts: params,
+          evidence: identifiers.map(({ server }) => server.state.evidence.id),
+        },
+      ];
+    },
+  },
+  {
+    code: "postgresql/ServerStopped",
+    find: applyCheckToEveryServer((server) =>
+      server.memberState.kind === "stopped"
+        ? [
+            {
+              subject: toAffectedMember(server),
+              facts: { member: server.member },
+              evidence: [server.liveness.evidence.id, server.state.evidence.id],
+            },
+          ]
+        : [],
+    ),
+  },
+  {
+    code: "postgresql/ServerHung",
+    find: applyCheckToEveryServer((server) =>
+      server.memberState.kind === "hung"
+        ? [
+            {
+              subject: toAffectedMember(server),
+              facts: { member: server.member, pid: server.memberState.pid },
+              evidence: [server.liveness.evidence.id, server.state.evidence.id],
+            },
+          ]
+        : [],
+    ),
+  },
+  {
+    code: "postgresql/ServerWillNotStart",
+    find: applyCheckToEveryServer((server) => {
+      const { liveness, memberConfig, node } = server;
+      const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
+      if (lock === undefined) return [];
+      const params = { member: server.member, node, back: buildPreventStartupCommands(memberConfig, lock).back };
+      return [{ subject: toAffectedMember(server), facts: params, evidence: [liveness.evidence.id] }];
+    }),
+  },
+  {
+    code: "postgresql/KeepsRestarting",
+    find: applyCheckToEveryServer((server) =>
+      server.keepsRestarting
+        ? [
+            {
+              subject: toAffectedMember(server),
+              facts: { member: server.member },
+              evidence: [server.liveness.evidence.id],
+            },
+          ]
+        : [],
+    ),
+  },
+  {
+    code: "postgresql/ServerNotRead",
+    find: applyCheckToEveryServer((server) =>
+      isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isExhausted(server.state)
+        ? [
+            {
+              subject: toAffectedMember(server),
+              facts: { member: server.member },
+              evidence: [server.state.evidence.id],
+              unconfirmedReason: server.memberState.reason,
+            },
+          ]
+        : [],
+    ),
+  },
+  {
+    code: "postgresql/ServerPartlyRead",
+    // Reports the data that could not be read from a responding server, so that the server is not wrongly shown as
+    // healthy. For example, a replication slot that could not be read may be filling the disk.
+    find: applyCheckToEveryServer((server) =>
+      server.state.kind !== "value"
+        ? []
+        : [
+            ...(server.state.value.activity === null
+              ? [
+                  buildPartialReadFinding(
+                    server,
+                    server.state.evidence.id,
+                    createMessage("postgresql/sessions-not-seen"),
+                  ),
+                ]
+              : []),
+            ...listExpectedReadings(server).flatMap((reading) =>
+              reading.kind === "value" ? [] : [buildPartialReadFinding(server, reading.evidence.id, reading.reason)],
+            ),
+          ],
+    ),
+  },
+];
+
+/** Lists the readings without which a responding server cannot be called healthy. */
+function listExpectedReadings(server: PostgresServerSnapshot): readonly Reading<unknown>[] {
+  const { state, replication, slots, prepared, archiving, configurationErrors, replay } = server;
+  const isStandby = state.kind === "value" && state.value.isInRecovery;
+  // Only a failure counts for these. For example, the configuration is not queried if the role may not read it.
+  const others = [archiving, configurationErrors, ...(isStandby ? [replay] : [])];
+  return [replication, slots, prepared, ...others.filter(hasReadingFailed)];
+}
+
+function isDown({ memberState }: PostgresServerSnapshot): boolean {
+  return memberState.kind === "stopped" || memberState.kind === "hung";
+}
+
+/**
+ * Builds the message parameters that name the servers whose state is unknown. A server that a standby still streams
+ * from may be running, but after a power cut the connection stays open until it times out.
+ */
+function describeUnknownServers(unknown: readonly PostgresServerSnapshot[]): {
+  readonly members: string;
+  readonly receivers: string;
+  witness: MessageCode;
+} {
+  const activeSender = unknown.find(({ receivers }) => receivers.length > 0);
+  return {
+    members: activeSender?.member ?? joinServerNames(unknown),
+    receivers: activeSender?.receivers.join(", ") ?? "",
+    witness: activeSender === undefined ? "postgresql/no-primary.unproven" : "postgresql/no-primary.feeds",
+  };
+}
+
+function buildPartialReadFinding(
+  server: PostgresServerSnapshot,
+  evidence: EvidenceId,
+  unconfirmedReason: Message,
+): SuspectedProblem {
+  return {
+    subject: { kind: "object", object: evidence, member: server.member },
+    facts: { member: server.member },
+    evidence: [evidence],
+    unconfirmedReason,
+  };
+}

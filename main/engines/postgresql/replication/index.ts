@@ -1,0 +1,147 @@
+import { defineEngine } from "../../api/engine";
+import { createConditionEvaluator } from "../../api/recovery";
+import { postgresqlCanary } from "./canary";
+import { findings } from "./findings";
+import { totals } from "./totals";
+import { postgresqlBackups } from "./backups";
+import { readPostgresqlLoad } from "../../shared/load/postgresql";
+import { createSlotAction } from "./recovery/create-slot";
+import { saveLostCommits } from "./recovery/save-writes";
+import { computePostgresqlBalance } from "./views/balance";
+import { checkPostgresqlConsistency } from "./views/consistency";
+import { postgresqlDiscovery } from "./discovery";
+import { postgresqlHealthRules } from "./health";
+import { postgresqlLogs } from "./logs";
+import { listPostgresqlMembers } from "./views/members";
+import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
+import { postgresqlClientRoutingAdapter } from "./client-routing";
+import { listHaManagers } from "../../shared/safety/other-managers";
+import { mergeWithSharedMessages } from "../../shared/messages";
+import { postgresqlServerMessages } from "../server/messages";
+import { postgresqlPreflight } from "./preflight";
+import { createPostgresqlProbes } from "./readings/probes";
+import { dropSlotAction } from "./recovery/drop-slot";
+import { failoverAction, operatorAttestedFailoverAction } from "./recovery/failover";
+import { fencePrimary } from "./recovery/fencing/fence-primary";
+import { postgresqlConditionChecks, conditions } from "./recovery/conditions";
+import { blockIfPatroniManaged } from "./recovery/patroni-guard";
+import { postgresqlComparison } from "./verify";
+import { startCluster } from "./start-cluster";
+import { requireRefill } from "./recovery/rejoining/refill";
+import { rejoinAsStandby } from "./recovery/rejoining/rejoin";
+import { repointStandby } from "./recovery/rejoining/repoint";
+import { restartServerAction } from "./recovery/restart";
+import { rollingRestart } from "./recovery/rolling-restart";
+import { rebuildStandbyAction, rewindAction } from "./recovery/rejoining/rewind";
+import { commitPreparedAction, rollbackPreparedAction } from "./recovery/resolve-prepared";
+import { startPrimary } from "./recovery/start-primary";
+import { startStandby } from "./recovery/start-standby";
+import { switchoverAction } from "./recovery/switchover";
+import { postgresqlSettings, buildPostgresLogin } from "./settings";
+import { buildPostgresClusterSnapshot, listReplicationLinks, type PostgresClusterSnapshot } from "./snapshot";
+import { assessPostgresqlFailureImpact } from "./failure-impact";
+import { postgresqlVersions } from "./versions";
+import { computePostgresqlTolerance } from "./tolerance";
+import { postgresqlSafety } from "./safety/index";
+import { listPostgresqlPositions, listStandbyPositions } from "./data-positions";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { createEndSessionAction } from "../server/end-session";
+import { startCheckActions } from "./recovery/fencing/start-check";
+import { rememberPrimary } from "./safety/rivals";
+import { warnOfUnlimitedSlots } from "./recovery/slot-limit";
+import { cooperateWithRepmgr, repairRepmgr } from "./repmgr/recovery";
+import { createResumeReplayAction } from "../server/resume-replay";
+import { listPausedStandbys, postgresqlDiagnostics } from "./diagnostics";
+import { traits } from "./traits";
+import { inspectPostgresqlReboot } from "./reboot";
+import { createCancelAction } from "../server/activity/cancel-statements";
+import { listActivity, listKeyLimits } from "../server/activity/record";
+
+const messages = mergeWithSharedMessages(
+  "postgresql",
+  { en, "zh-CN": zhCN },
+  postgresqlServerMessages,
+  clientRoutingMessages,
+);
+
+/** The engine for PostgreSQL with streaming replication. */
+export const postgresql = defineEngine(
+  withClientRouting(postgresqlClientRoutingAdapter, {
+    id: "postgresql",
+    settings: postgresqlSettings,
+    messages,
+    traits,
+    findings,
+    totals,
+    discovery: postgresqlDiscovery,
+    listFailoverTools: ({ servers }) => listHaManagers(servers),
+    keyMetrics: ["figure.transactions", "figure.lagBytes", "figure.connections", "figure.longestTransaction"],
+    hasShapes: true,
+    probes: createPostgresqlProbes,
+    snapshot: buildPostgresClusterSnapshot,
+    remember: rememberPrimary,
+    members: listPostgresqlMembers,
+    peerLinks: listReplicationLinks,
+    canary: postgresqlCanary,
+    versions: postgresqlVersions,
+    health: postgresqlHealthRules,
+    readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
+    listPositions: listPostgresqlPositions,
+    listReplicaPositions: listStandbyPositions,
+    activity: ({ servers }) => listActivity("postgresql", servers, (one) => one.state),
+    limits: ({ servers }) => servers.flatMap((one) => listKeyLimits("postgresql", one, one.state)),
+    balance: computePostgresqlBalance,
+    consistency: checkPostgresqlConsistency,
+    comparison: () => postgresqlComparison,
+    tolerance: computePostgresqlTolerance,
+    inspectReboot: inspectPostgresqlReboot,
+    failureImpact: assessPostgresqlFailureImpact,
+    logs: postgresqlLogs,
+    diagnostics: postgresqlDiagnostics,
+    backups: postgresqlBackups,
+    recoveries: [
+      startCluster,
+      switchoverAction,
+      // Starting the primary again is listed before the failover actions, because it loses no data, whereas a failover
+      // can.
+      startPrimary,
+      startStandby,
+      failoverAction,
+      operatorAttestedFailoverAction,
+      fencePrimary,
+      rejoinAsStandby,
+      rewindAction,
+      requireRefill(rebuildStandbyAction),
+      repointStandby,
+      restartServerAction,
+      rollingRestart,
+      saveLostCommits,
+      createSlotAction,
+      dropSlotAction,
+      commitPreparedAction,
+      rollbackPreparedAction,
+      createResumeReplayAction("postgresql", listPausedStandbys, conditions.replayRuns),
+      createCancelAction(
+        "postgresql",
+        ({ servers }: PostgresClusterSnapshot) => servers,
+        ({ memberConfig }) => buildPostgresLogin(memberConfig),
+        conditions.noLongStatement,
+      ),
+      createEndSessionAction(
+        "postgresql",
+        ({ servers }: PostgresClusterSnapshot) => servers,
+        ({ memberConfig }) => buildPostgresLogin(memberConfig),
+        conditions.blocksNobody,
+      ),
+      repairRepmgr,
+      ...startCheckActions,
+    ]
+      .map(cooperateWithRepmgr)
+      .map(warnOfUnlimitedSlots)
+      .map(blockIfPatroniManaged),
+    safety: postgresqlSafety,
+    preflight: postgresqlPreflight,
+    evaluateCondition: createConditionEvaluator(postgresqlConditionChecks),
+  }),
+);

@@ -1,0 +1,128 @@
+import { defineEngine } from "../../api/engine";
+import { createConditionEvaluator } from "../../api/recovery";
+import { readRedisClusterLoad } from "../../shared/load/redis";
+import { mergeWithSharedMessages } from "../../shared/messages";
+import { redisServerMessages } from "../server/messages";
+import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";
+import { createRedisVersionPolicy } from "../server/version";
+import { findings } from "./findings";
+import { totals } from "./totals";
+import { assessRedisClusterBalance } from "./balance";
+import { assessRedisClusterConsistency } from "./consistency";
+import { redisClusterDiscovery } from "./discovery";
+import { redisClusterHealthRules } from "./health";
+import { redisClusterLogs } from "./logs";
+import { listRedisClusterMembers } from "./members";
+import { listClusterPeerLinks } from "./peer-links";
+import { redisClusterAddressCheck } from "./own-addresses";
+import { redisClusterPreflight } from "./preflight";
+import { createRedisClusterProbes } from "./probes";
+import { clusterFailoverAction, forcedFailoverAction, clusterTakeoverAction } from "./recovery/failover";
+import { clusterComparison } from "./verify";
+import { continueWithoutLost } from "./recovery/lost-majority";
+import { startCluster } from "./recovery/start-cluster";
+import { forgetNodeAction } from "./recovery/forget";
+import { meetNodeAction } from "./recovery/meet";
+import { abandonLostSlotsAction } from "./recovery/abandon-slots";
+import { redisClusterEvaluators } from "./recovery/conditions";
+import { moveReplicaAction } from "./recovery/replica";
+import { restartNodeAction, startNodeAction } from "./recovery/restart";
+import { clusterRollingRestartAction } from "./recovery/rolling-restart";
+import {
+  assignSlotsAction,
+  finishSlotMigrationAction,
+  rebalanceByBytesAction,
+  rebalanceBySlotsAction,
+} from "./recovery/slots";
+import { redisClusterSettings } from "./settings";
+import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode, getNodeName } from "./snapshot";
+import { assessRedisClusterFailureImpact } from "./failure-impact";
+import { assessRedisClusterTolerance } from "./tolerance";
+import { clusterSafety } from "./safety";
+import { listRedisReplicaPositions } from "../server/data-positions";
+import { listShardPositions } from "./data-positions";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { listClusterPorts } from "./client-ports";
+import { clusterDiagnostics } from "./diagnostics";
+import { traits } from "./traits";
+import { inspectRedisReboot } from "../server/next-start/reboot";
+import { describeRedisActivity } from "../server/activity/record";
+import { createStopScriptAction } from "../server/activity/stop-script";
+import { clusterCanary } from "./canary";
+
+const messages = mergeWithSharedMessages(
+  "redis-cluster",
+  { en, "zh-CN": zhCN },
+  redisServerMessages,
+  addressCheckMessages,
+);
+
+/** The engine for Redis Cluster and Valkey Cluster. */
+export const redisClusterEngine = defineEngine(
+  withAddressCheck(redisClusterAddressCheck, {
+    id: "redis-cluster",
+    settings: redisClusterSettings,
+    messages,
+    traits,
+    findings,
+    totals,
+    versions: createRedisVersionPolicy<ClusterSnapshot>(
+      ({ nodes }) => nodes,
+      "redis-cluster/start-node",
+      "redis-cluster/restart-node",
+    ),
+    discovery: redisClusterDiscovery,
+    keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+    probes: createRedisClusterProbes,
+    snapshot: buildRedisClusterSnapshot,
+    members: listRedisClusterMembers,
+    peerLinks: listClusterPeerLinks,
+    drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
+    health: redisClusterHealthRules,
+    hasShapes: true,
+    canary: clusterCanary,
+    listPositions: listShardPositions,
+    listReplicaPositions: ({ nodes }) => listRedisReplicaPositions(nodes),
+    activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
+    listEndpoints: listClusterPorts,
+    diagnostics: clusterDiagnostics,
+    readLoad: readRedisClusterLoad,
+    balance: assessRedisClusterBalance,
+    consistency: assessRedisClusterConsistency,
+    comparison: () => clusterComparison,
+    tolerance: assessRedisClusterTolerance,
+    inspectReboot: (snapshot, member, lookUp) =>
+      inspectRedisReboot("redis-cluster", findClusterNode(snapshot, member), lookUp),
+    failureImpact: assessRedisClusterFailureImpact,
+    logs: redisClusterLogs,
+    backups: {
+      tools: ["redis-snapshot"],
+      describe: (snapshot) => ({
+        parts: snapshot.shards.map(({ master }) => ({ name: getNodeName(snapshot, master) })),
+      }),
+    },
+    safety: clusterSafety,
+    preflight: redisClusterPreflight,
+    evaluateCondition: createConditionEvaluator(redisClusterEvaluators),
+    recoveries: [
+      startCluster,
+      createStopScriptAction<ClusterSnapshot>("redis-cluster", ({ nodes }) => nodes),
+      clusterFailoverAction,
+      startNodeAction,
+      forcedFailoverAction,
+      clusterTakeoverAction,
+      continueWithoutLost,
+      moveReplicaAction,
+      assignSlotsAction,
+      finishSlotMigrationAction,
+      abandonLostSlotsAction,
+      rebalanceBySlotsAction,
+      rebalanceByBytesAction,
+      forgetNodeAction,
+      meetNodeAction,
+      restartNodeAction,
+      clusterRollingRestartAction,
+    ],
+  }),
+);

@@ -1,0 +1,19 @@
+import type { EngineDiagnostics } from "../../api/investigation";
+import { listRedisFiles, type RedisTopology } from "../server/investigations";
+import type { replicationSettings } from "./settings";
+import { findMemberByAddress, findServer, type ReplicationSnapshot } from "./snapshot";
+
+const engine = "redis-replication";
+
+export const topology: RedisTopology<ReplicationSnapshot> = {
+  engine,
+  listServers: ({ servers }) => servers,
+  findMemberAt: (snapshot, address, from) => {
+    const replica = findServer(snapshot, from);
+    return replica === null ? undefined : findMemberByAddress(snapshot.servers, replica.memberConfig, address)?.member;
+  },
+};
+
+export const replicationDiagnostics: EngineDiagnostics<typeof replicationSettings, ReplicationSnapshot> = {
+  listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
+};

@@ -1,0 +1,115 @@
+import { createConditionEvaluator } from "../../api/recovery";
+import { defineEngine } from "../../api/engine";
+import { readRedisLoad } from "../../shared/load/redis";
+import { mergeWithSharedMessages } from "../../shared/messages";
+import { redisServerMessages } from "../server/messages";
+import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";
+import { createReplicaAddressCheck } from "../server/own-addresses";
+import { createRedisVersionPolicy } from "../server/version";
+import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
+import { findings } from "./findings";
+import { totals } from "./totals";
+import { replicationDiscovery } from "./discovery";
+import { replicationHealthRules } from "./health";
+import { redisLogSourcesAndPatterns } from "./logs";
+import { assessReplicationConsistency, listRedisReplicationMembers, assessReplicationLoadBalance } from "./overview";
+import { createRedisReplicationProbes } from "./probes";
+import { judges } from "./recovery/conditions";
+import { replicationFailoverAction } from "./recovery/failover";
+import { replicationComparison } from "./verify";
+import { startCheckActions } from "./recovery/start-check";
+import { startCluster } from "./recovery/start-cluster";
+import { fenceMasterAction, rejoinAsReplicaAction } from "./recovery/rejoin";
+import { restartServerAction } from "./recovery/restart";
+import { saveLostWrites } from "./recovery/save-writes";
+import { switchoverAction } from "./recovery/switchover";
+import { replicationSettings } from "./settings";
+import {
+  findSoleMaster,
+  buildRedisReplicationSnapshot,
+  listReplicationLinks,
+  type ReplicationSnapshot,
+} from "./snapshot";
+import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
+import { redisClientRoutingAdapter } from "./client-routing";
+import { redisReplicationPreflightChecks } from "./preflight";
+import { replicationRollingRestartAction } from "./recovery/rolling-restart";
+import { replicationSafety } from "./safety";
+import { startServerAction } from "./recovery/start";
+import { listRedisPositions, listRedisReplicaPositions } from "../server/data-positions";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { rememberMaster } from "./leadership";
+import { replicationDiagnostics } from "./diagnostics";
+import { traits } from "./traits";
+import { inspectReplicationReboot } from "./reboot";
+import { describeRedisActivity } from "../server/activity/record";
+import { createStopScriptAction } from "../server/activity/stop-script";
+import { replicationCanary } from "./canary";
+
+const messages = mergeWithSharedMessages(
+  "redis-replication",
+  { en, "zh-CN": zhCN },
+  redisServerMessages,
+  addressCheckMessages,
+  clientRoutingMessages,
+);
+
+/** Redis or Valkey without Sentinel and without cluster mode: a master with replicas, or a single server. */
+export const redisReplicationEngine = defineEngine(
+  withAddressCheck(
+    createReplicaAddressCheck("redis-replication"),
+    withClientRouting(redisClientRoutingAdapter, {
+      id: "redis-replication",
+      settings: replicationSettings,
+      messages,
+      traits,
+      findings,
+      totals,
+      versions: createRedisVersionPolicy<ReplicationSnapshot>(
+        ({ servers }) => servers,
+        "redis-replication/start-server",
+        "redis-replication/restart-server",
+      ),
+      discovery: replicationDiscovery,
+      keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+      probes: createRedisReplicationProbes,
+      snapshot: buildRedisReplicationSnapshot,
+      remember: rememberMaster,
+      members: listRedisReplicationMembers,
+      peerLinks: listReplicationLinks,
+      health: replicationHealthRules,
+      hasShapes: true,
+      canary: replicationCanary,
+      listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
+      listReplicaPositions: ({ servers }) => listRedisReplicaPositions(servers),
+      activity: ({ servers }) => describeRedisActivity("redis-replication", servers),
+      diagnostics: replicationDiagnostics,
+      readLoad: readRedisLoad,
+      balance: assessReplicationLoadBalance,
+      consistency: assessReplicationConsistency,
+      comparison: () => replicationComparison,
+      tolerance: assessReplicationFaultTolerance,
+      inspectReboot: inspectReplicationReboot,
+      failureImpact: predictFailureImpact,
+      logs: redisLogSourcesAndPatterns,
+      backups: { tools: ["redis-snapshot"], describe: () => ({ parts: [] }) },
+      safety: replicationSafety,
+      preflight: redisReplicationPreflightChecks,
+      evaluateCondition: createConditionEvaluator(judges),
+      recoveries: [
+        startCluster,
+        createStopScriptAction<ReplicationSnapshot>("redis-replication", ({ servers }) => servers),
+        switchoverAction,
+        replicationFailoverAction,
+        fenceMasterAction,
+        saveLostWrites,
+        rejoinAsReplicaAction,
+        startServerAction,
+        restartServerAction,
+        replicationRollingRestartAction,
+        ...startCheckActions,
+      ],
+    }),
+  ),
+);

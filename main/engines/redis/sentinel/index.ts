@@ -1,0 +1,116 @@
+import { defineEngine } from "../../api/engine";
+import { createConditionEvaluator } from "../../api/recovery";
+import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
+import { readRedisLoad } from "../../shared/load/redis";
+import { mergeWithSharedMessages } from "../../shared/messages";
+import { redisServerMessages } from "../server/messages";
+import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";
+import { createReplicaAddressCheck } from "../server/own-addresses";
+import { createRedisVersionPolicy } from "../server/version";
+import { findings } from "./findings";
+import { totals } from "./totals";
+import { assessSentinelBalance } from "./balance";
+import { assessSentinelConsistency } from "./consistency";
+import { redisSentinelDiscovery } from "./discovery";
+import { sentinelHealthRules } from "./health";
+import { redisSentinelLogs } from "./logs";
+import { listSentinelMembers } from "./members";
+import { listSentinelPeerLinks } from "./peer-links";
+import { sentinelClientRoutingAdapter } from "./client-routing";
+import { redisSentinelPreflightChecks } from "./preflight";
+import { sentinelComparison } from "./verify";
+import { startCluster } from "./recovery/start-cluster";
+import { createSentinelProbes } from "./probes";
+import { sentinelFailoverAction } from "./recovery/failover";
+import { fenceMasterAction } from "./recovery/fence";
+import { removeDeadMembersAction } from "./recovery/forget";
+import { redisSentinelEvaluators } from "./recovery/conditions";
+import { repointReplicaAction } from "./recovery/replica";
+import { restartMemberAction, startMemberAction } from "./recovery/restart";
+import { sentinelRollingRestartAction } from "./recovery/rolling-restart";
+import { redisSentinelSettings } from "./settings";
+import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
+import { assessSentinelFailureImpact } from "./failure-impact";
+import { assessSentinelTolerance } from "./tolerance";
+import { emergencyFailoverAction } from "./recovery/emergency-failover";
+import { sentinelSafety } from "./safety/facts";
+import { listRedisPositions, listRedisReplicaPositions } from "../server/data-positions";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { listSentinelPorts } from "./client-ports";
+import { sentinelDiagnostics } from "./diagnostics";
+import { traits } from "./traits";
+import { inspectSentinelReboot } from "./reboot";
+import { describeRedisActivity } from "../server/activity/record";
+import { createStopScriptAction } from "../server/activity/stop-script";
+import { sentinelCanary } from "./canary";
+
+const messages = mergeWithSharedMessages(
+  "redis-sentinel",
+  { en, "zh-CN": zhCN },
+  redisServerMessages,
+  addressCheckMessages,
+  clientRoutingMessages,
+);
+
+/** The engine for Redis replication managed by Sentinel. */
+export const redisSentinelEngine = defineEngine(
+  withAddressCheck(
+    createReplicaAddressCheck("redis-sentinel"),
+    withClientRouting(sentinelClientRoutingAdapter, {
+      id: "redis-sentinel",
+      settings: redisSentinelSettings,
+      messages,
+      traits,
+      findings,
+      totals,
+      versions: createRedisVersionPolicy<SentinelSnapshot>(
+        ({ members }) => members,
+        "redis-sentinel/start-member",
+        "redis-sentinel/restart-member",
+      ),
+      discovery: redisSentinelDiscovery,
+      keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+      drawing: ({ sentinels }) => ({
+        figures: ["redis-sentinel/figure.quorum"],
+        parts: [{ title: "redis-sentinel/drawn.sentinels", members: sentinels.map(({ member }) => member), links: [] }],
+      }),
+      probes: createSentinelProbes,
+      snapshot: buildSentinelSnapshot,
+      members: listSentinelMembers,
+      peerLinks: listSentinelPeerLinks,
+      health: sentinelHealthRules,
+      hasShapes: true,
+      canary: sentinelCanary,
+      listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
+      listReplicaPositions: ({ data }) => listRedisReplicaPositions(data),
+      activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
+      listEndpoints: listSentinelPorts,
+      diagnostics: sentinelDiagnostics,
+      readLoad: readRedisLoad,
+      balance: assessSentinelBalance,
+      consistency: assessSentinelConsistency,
+      comparison: () => sentinelComparison,
+      tolerance: assessSentinelTolerance,
+      inspectReboot: inspectSentinelReboot,
+      failureImpact: assessSentinelFailureImpact,
+      logs: redisSentinelLogs,
+      backups: { tools: ["redis-snapshot"], describe: () => ({ parts: [] }) },
+      safety: sentinelSafety,
+      preflight: redisSentinelPreflightChecks,
+      evaluateCondition: createConditionEvaluator(redisSentinelEvaluators),
+      recoveries: [
+        startCluster,
+        createStopScriptAction<SentinelSnapshot>("redis-sentinel", ({ members }) => members),
+        sentinelFailoverAction,
+        emergencyFailoverAction,
+        fenceMasterAction,
+        removeDeadMembersAction,
+        repointReplicaAction,
+        startMemberAction,
+        restartMemberAction,
+        sentinelRollingRestartAction,
+      ],
+    }),
+  ),
+);

@@ -1,0 +1,8 @@
+import { declareTraits, type TraitDeclarations } from "../../api/traits";
+import { redisServerTraits } from "../server/traits";
+
+const own: TraitDeclarations = {
+  "must-agree": ["redis-sentinel/claim.configEpoch", "redis-sentinel/claim.replicas", "redis-sentinel/claim.sentinels"],
+};
+
+export const traits = declareTraits("redis-sentinel", own, redisServerTraits);

@@ -1,0 +1,32 @@
+// What an operator types into redis-cli, and how it is started.
+import type { Instruction } from "../../../../../contract/model/verification";
+import { runInClient } from "../../../shared/verify/instructions";
+import { getServerInfo, type RedisServer } from "../server";
+
+/** Both redis-cli and the configuration file split a line by these rules. */
+export function quoteRedisWord(word: string): string {
+  return /^[\w.:/-]+$/.test(word) ? word : `"${word.replace(/["\\]/g, "\\$&")}"`;
+}
+
+function getClientName(server: RedisServer): string {
+  return getServerInfo(server)?.product === "Valkey" ? "valkey-cli" : "redis-cli";
+}
+
+export function runInRedisCli(server: RedisServer, ...commands: readonly (readonly string[])[]): Instruction {
+  const lines = commands.map((words) => words.map(quoteRedisWord).join(" "));
+  return runInClient(server.node, getClientName(server), server.memberConfig.settings.port, lines);
+}
+
+/** Returns the client's arguments on the server's host. A certificate that is on this computer cannot be named. */
+export function buildClientArgv(server: RedisServer, host: string, port: number): readonly string[] {
+  const { user, tls, caFile, certFile, keyFile } = server.memberConfig.settings;
+  const files = Object.entries({ "--cacert": caFile, "--cert": certFile, "--key": keyFile }).flatMap(([option, path]) =>
+    path.startsWith("host:") ? [option, path.slice("host:".length)] : [],
+  );
+  return [
+    getClientName(server),
+    ...["-h", host, "-p", String(port)],
+    ...(user === "" ? [] : ["--user", user]),
+    ...(tls ? ["--tls", ...files] : []),
+  ];
+}

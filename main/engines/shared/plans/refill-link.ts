@@ -1,0 +1,24 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { formatHostAndPort, parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import type { PlanLookup } from "../../api/recovery";
+import { isInContainer, type ServerOnHost } from "../start/server-files/read";
+
+/**
+ * Refuses to empty a server whose host cannot connect to the address from which it would copy the data. A container has
+ * its own names and routes, so a failure on its host proves nothing.
+ */
+export function listRefillLinkBlockers(
+  server: ServerOnHost,
+  source: { readonly member: string; readonly host: string; readonly port: number },
+  lookUp: PlanLookup | undefined,
+): readonly Message[] {
+  if (lookUp === undefined || isInContainer(server)) return [];
+  const { host, port } = source;
+  const address = formatHostAndPort(source);
+  const ask = { kind: "connect", targets: [{ host, port }] } as const;
+  const reading = lookUp(server.node, { ask, parse: parseConnectionOutcomes });
+  const outcome = reading?.kind === "value" ? (reading.value.get(address) ?? "unknown") : "unknown";
+  if (outcome === "connected" || outcome === "unknown") return [];
+  const facts = { member: server.member, node: server.node, source: source.member, address };
+  return [createMessage("safety/refill-unreachable", facts)];
+}

@@ -1,0 +1,32 @@
+import { createMessage } from "../../../contract/i18n/message";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { JobsOverview } from "../../../contract/model/jobs";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { Services } from "../../services";
+import { readActivityReport } from "./activity-report";
+import { readServerLoad, requireMember } from "./server-load";
+
+export function createLoadHandlers(
+  deps: Services,
+  getCluster: (clusterId: string) => Cluster,
+  findJobs: (cluster: Cluster) => Promise<JobsOverview | null>,
+): Pick<IpcRequestHandlers, "load:read" | "activity:read"> {
+  return {
+    "load:read": ({ clusterId, member }) => readServerLoad(deps, getCluster(clusterId), member),
+    "activity:read": async (request) => {
+      const cluster = getCluster(request.clusterId);
+      const report = await readActivityReport(deps, request);
+      // A server that has left the cluster may still have a record.
+      if (report.source !== null) return report;
+      if (request.member !== undefined) requireMember(cluster, request.member);
+      const isCounted = deps.getEngineForCluster(cluster).open((engine) => engine.activity !== undefined);
+      if (isCounted) return report;
+      const jobs = await findJobs(cluster);
+      if (jobs === null) return { ...report, headline: createMessage("load/engine-uncounted"), details: [] };
+      const pointer = createMessage("jobs/see-command", { name: cluster.name });
+      if (jobs.summary === null) return { ...report, headline: pointer, details: [] };
+      const problems = jobs.jobs.flatMap(({ problem }) => problem ?? []);
+      return { ...report, headline: jobs.summary, details: [...problems, pointer] };
+    },
+  };
+}

@@ -1,0 +1,140 @@
+// Turns the verdicts on a cluster's servers into findings.
+import type { Message, MessageCode } from "../../../../contract/i18n/message";
+import { mergeSpans } from "../../../../contract/logic/activity";
+import { shorten } from "../../../../contract/logic/parts";
+import type { ActivitySpan } from "../../../../contract/model/activity";
+import type { Finding, NamedMetric } from "../../../../contract/model/health";
+import { unnamedError, type ServerActivity } from "../../../engines/api/activity";
+import type { EngineMember } from "../../../engines/api/member";
+import type { DetectedProblem, HealthRule } from "../../../engines/api/rules";
+import { getTimeWithUnfinishedMs } from "./calm";
+import type { ServerHistory } from "./history";
+import type { Refusals } from "./refusals";
+import type { Verdict } from "./verdict";
+
+export interface JudgedServer {
+  readonly server: ServerActivity;
+  readonly verdict: Verdict;
+  /** True if the same hour was as slow on earlier days. */
+  readonly isRecurring: boolean;
+  /** The clients' requests per second in the last polls. */
+  readonly requestsPerSecond: number | null;
+  readonly recent: Pick<ServerHistory, "steps" | "minutes">;
+}
+
+type Description = Pick<DetectedProblem, "facts" | "level" | "traits">;
+
+const minRecurringDays = 2;
+
+function createRule(
+  code: Finding["code"],
+  level: "watch" | "degraded",
+  describe: (judged: JudgedServer) => Description | undefined,
+): HealthRule<readonly JudgedServer[]> {
+  const find = (judged: JudgedServer): DetectedProblem[] => {
+    const description = describe(judged);
+    if (description === undefined) return [];
+    const { member, unit, counters, sessions } = judged.server;
+    const evidence = [...new Set([counters.evidence.id, (sessions ?? counters).evidence.id])];
+    const facts = { ...description.facts, member, requests: unit };
+    return [{ ...description, subject: { kind: "member", member }, facts, evidence }];
+  };
+  return { code, level, find: (servers) => servers.flatMap(find) };
+}
+
+export const activityRules: readonly HealthRule<readonly JudgedServer[]>[] = [
+  createRule("assess/RequestsFailing", "degraded", describeFailures),
+  createRule("assess/RequestsSlow", "degraded", describeSlowness),
+  createRule("assess/RollbacksRose", "watch", ({ verdict: { doubtful } }) => doubtful && { facts: doubtful }),
+  createRule("assess/LoginsFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedLogins)),
+  createRule("assess/WritesFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedWrites)),
+  createRule("assess/RequestsRejected", "watch", ({ verdict }) => describeRefusals(verdict.rejected)),
+  createRule("assess/Overloaded", "watch", ({ verdict: { overloaded } }) => overloaded && { facts: overloaded }),
+  createRule("assess/LostUnderLoad", "watch", ({ verdict: { lostUnderLoad: facts } }) => facts && { facts }),
+];
+
+function describeFailures({ server, verdict: { failing } }: JudgedServer): Description | undefined {
+  if (failing === undefined) return undefined;
+  const error = failing.cause?.facts["error"] ?? unnamedError;
+  const facts = {
+    onsetAt: failing.sinceMs,
+    share: failing.share,
+    error: error === unnamedError ? "assess/error.unnamed" : error,
+    ...(error === server.deadlockKind && {
+      headline: "assess/RequestsFailing.deadlocks",
+      remedy: "assess/cause.deadlocks.remedy",
+    }),
+    ...(failing.cause?.code === "assess/cause.table-gone" && {
+      ...failing.cause.facts,
+      headline: "assess/RequestsFailing.table-gone",
+      remedy: "assess/cause.table-gone.remedy",
+    }),
+  };
+  const traits = "remedy" in facts ? (["states-cause"] as const) : [];
+  return { facts, traits, level: failing.isSevere ? "critical" : "degraded" };
+}
+
+function describeRefusals(refusals: Refusals | undefined): Description | undefined {
+  if (refusals === undefined) return undefined;
+  const { sinceMs, ...facts } = refusals;
+  return { facts: { ...facts, onsetAt: sinceMs } };
+}
+
+function describeExtent({ isStalled, isQueue, victim, comparedAtMs }: NonNullable<Verdict["slow"]>): MessageCode {
+  if (isStalled) return "assess/slow.stalled";
+  if (comparedAtMs !== undefined) return "assess/slow.creep";
+  if (isQueue) return "assess/slow.queue";
+  return victim === null ? "assess/slow.server" : "assess/slow.victim";
+}
+
+function describeSlowness({ verdict: { slow }, isRecurring }: JudgedServer): Description | undefined {
+  if (slow === undefined) return undefined;
+  const { victim, timeMs, calmMs, isSevere } = slow;
+  const cause: Message = slow.cause ?? { code: "assess/cause.none", facts: {} };
+  // That some work has become slower says where the load is, and not why.
+  const isOnlyLocated = cause.code === "assess/cause.slower-work";
+  const facts = {
+    culprit: "",
+    ...cause.facts,
+    ...(slow.cause === null && { headline: "assess/RequestsSlow.unexplained" }),
+    ...(isOnlyLocated && { headline: "assess/RequestsSlow.located" }),
+    likelyCause: cause.code,
+    advice: `${cause.code}.remedy`,
+    extent: describeExtent(slow),
+    victim: shorten(victim ?? ""),
+    timeMs,
+    calmMs,
+    ...(slow.comparedAtMs !== undefined && { comparedAt: slow.comparedAtMs }),
+    isRecurring,
+    onsetAt: slow.sinceMs,
+  };
+  const traits = slow.cause === null || isOnlyLocated ? [] : (["states-cause"] as const);
+  if (isSevere) return { facts, traits, level: "critical" };
+  return { facts, traits, level: isRecurring || slow.isSlight ? "watch" : "degraded" };
+}
+
+/** Each of `days` has the minutes around this time on an earlier day. A day that was slow throughout shows no habit. */
+export function isRecurring(now: ActivitySpan, days: readonly (readonly ActivitySpan[])[]): boolean {
+  const timeMs = getTimeWithUnfinishedMs(now) ?? Infinity;
+  const wasAsSlow = (minutes: readonly ActivitySpan[]): boolean => {
+    const slow = minutes.filter(({ troubles }) => troubles.includes("slow"));
+    return (
+      slow.length > 0 && slow.length < minutes.length && (getTimeWithUnfinishedMs(mergeSpans(slow)) ?? 0) >= timeMs / 2
+    );
+  };
+  return days.filter(wasAsSlow).length >= minRecurringDays;
+}
+
+/** Gives each server's throughput metric the rate of its clients alone. */
+export function applyClientRates(members: readonly EngineMember[], judged: readonly JudgedServer[]): EngineMember[] {
+  const byMember = new Map(judged.map((one) => [one.server.member, one]));
+  return members.map((entry) => {
+    const { server, requestsPerSecond: value = null } = byMember.get(entry.member) ?? {};
+    if (server?.rateFigure === undefined || value === null) return entry;
+    const apply = (metric: NamedMetric): NamedMetric =>
+      metric.name === server.rateFigure && metric.figure.state === "known"
+        ? { ...metric, figure: { ...metric.figure, value } }
+        : metric;
+    return { ...entry, figures: entry.figures.map(apply) };
+  });
+}

@@ -1,0 +1,53 @@
+// A failover is a part of the problem until its old leader has rejoined, or is confirmed to be gone.
+import { failoverUnfinishedCode } from "../../../contract/logic/findings";
+import { actsOnMember } from "../../../contract/logic/run-effects";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
+import type { Finding } from "../../../contract/model/health";
+import { quoteShellArgs } from "../../remote/ssh/quote";
+import { createDeclaredFinding } from "./declared";
+import type { Scene } from "./scene";
+
+/** A poll shows the stop of a fenced server up to this much later. */
+const pollDelayMs = 30_000;
+
+/** Lists the old leaders that cannot be read yet. Once one can, it is fenced or is a second leader, and has that finding. */
+export function listUnfinishedFailovers({ unfenced, assessment, memory, events }: Scene): Finding[] {
+  return unfenced.flatMap(({ member, node, successor: target }) => {
+    const server = assessment.members.find((one) => one.member === member);
+    const absence = memory.absences.get(member);
+    if (server?.role.state !== "missing" || absence === undefined) return [];
+    // Someone may have rebuilt it by hand while no fence was waiting.
+    const last = events.servers.find((one) => one.member === member);
+    if (last !== undefined && !last.isLeader && !last.isStopped) return [];
+    // A cluster that continues without its lost servers has no single successor.
+    const isServer = assessment.members.some((one) => one.member === target);
+    const successor = isServer ? target : assessment.name;
+    return createDeclaredFinding(failoverUnfinishedCode, {
+      subject: { kind: "member", member },
+      facts: { member, node, successor, cluster: quoteShellArgs([assessment.name]) },
+      firstSeenAt: absence.sinceMs,
+    });
+  });
+}
+
+/** Marks a server that has been down since Evenkeel fenced or replaced it, so that no remedy says to start it. */
+export function markFenced(finding: Finding, { runs, isFence }: Pick<Scene, "runs" | "isFence">): Finding {
+  const { kind, subject, firstSeenAt } = finding;
+  if (kind !== "stopped" || subject.kind !== "member") return finding;
+  const run = runs.findLast((one) => {
+    if (one.state !== "done" || firstSeenAt > (one.endedAt ?? 0) + pollDelayMs) return false;
+    if (one.target === subject.member) return isFence(one.action);
+    // An engine whose clients must be redirected has no election that would demote the old leader at its start.
+    const replacesLeader = hasRecoveryTrait(one, "failover") && hasRecoveryTrait(one, "needs-redirect");
+    return (
+      replacesLeader &&
+      firstSeenAt <= one.approvedAt &&
+      one.steps.some(({ step }) => step.changes && actsOnMember(step, subject.member))
+    );
+  });
+  if (run === undefined) return finding;
+  // If the fence is what stopped the server, nothing else caused that.
+  const { diagnosis: _diagnosis, ...undiagnosed } = finding;
+  const facts = { ...finding.facts, member: subject.member, fencedAt: run.approvedAt };
+  return { ...(firstSeenAt > run.approvedAt ? undiagnosed : finding), facts };
+}

@@ -1,8 +1,0 @@
-import { createMessage } from "../../contract/i18n/message";
-import { RequestError } from "../ipc/dispatch";
-import type { CoreDeps } from "../ipc/port";
-
-export function requirePdfPrinter({ shell: { printPdf } }: CoreDeps): NonNullable<CoreDeps["shell"]["printPdf"]> {
-  if (printPdf === null) throw new RequestError("unavailable", createMessage("request/no-pdf"));
-  return printPdf;
-}

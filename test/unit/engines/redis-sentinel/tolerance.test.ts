@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import type { Engine } from "../../../../main/engines/api/engine";
+import type { MemberProbeResults } from "../../../../main/engines/api/member";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engines/redis/sentinel/probes";
+import { redisSentinelSettings } from "../../../../main/engines/redis/sentinel/settings";
+import { buildSentinelSnapshot } from "../../../../main/engines/redis/sentinel/snapshot";
+import { assessSentinelTolerance } from "../../../../main/engines/redis/sentinel/tolerance";
+import { replayCase } from "../../../../tools/record/case";
+
+type Members = readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[];
+
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const healthy: Members = replayCase(
+  parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
+  "healthy",
+);
+
+/** Returns the failure tolerances by name if every sentinel reports this many usable sentinels. */
+function tolerated(usableCount: number): unknown {
+  const members = healthy.map((one): Members[number] => {
+    const { quorum } = one.readings;
+    if (quorum?.kind !== "value") return one;
+    return { ...one, readings: { ...one.readings, quorum: { ...quorum, value: { ...quorum.value, usableCount } } } };
+  });
+  return Object.fromEntries(
+    assessSentinelTolerance(buildSentinelSnapshot(members)).map(({ object, tolerates }) => [
+      object.code.split(".")[1],
+      tolerates,
+    ]),
+  );
+}
+
+it("host tolerance uses the same vote count, in which sentinels that cannot reach each other have no quorum", () => {
+  expect(tolerated(3)).toEqual({ votes: 1, replicas: 2, hosts: 1 });
+  expect(tolerated(1)).toEqual({ votes: -1, replicas: 2, hosts: 0 });
+});
