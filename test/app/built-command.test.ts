@@ -1,17 +1,8 @@
 // Checks what the built command line loads, and when: that decides how fast it starts, and whether it survives an upgrade.
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
 import { alertChannelDefaults } from "../../contract/model/alerts";
@@ -22,6 +13,8 @@ import { findFreePort } from "../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../tools/lab/redis-process";
 import { startMailServer } from "../unit/reporting/alerts/mail-server";
 import { writeRecord, readRecord } from "../../tools/lab/saved-state";
+import { locateEngine } from "../../tools/setup/engine-folders";
+import { engines } from "../../tools/setup/all-engines";
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-built-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -88,12 +81,11 @@ it("a core that may run for long has loaded every chunk that it can need", () =>
 });
 
 it("each engine can be loaded without the others", () => {
-  const ids = readdirSync("main/engines").filter((id) => id !== "linux" && existsSync(`main/engines/${id}/index.ts`));
-  const failures = ids.flatMap((id) => {
-    const chunk = listChunks().find((name) => new RegExp(`^${id}-[\\w-]{8}\\.cjs$`).test(name));
-    return spawnSync(process.execPath, [`out/main/${chunk}`], { encoding: "utf8" }).stderr || [];
-  });
-  expect([ids.includes("etcd"), failures]).toEqual([true, []]);
+  // A chunk is named after the engine's folder, and two engines have a folder `replication`.
+  const names = engines.map(({ id }) => basename(locateEngine(id)));
+  const chunks = listChunks().filter((chunk) => names.includes(chunk.replace(/-[\w-]{8}\.cjs$/, "")));
+  const load = (chunk) => spawnSync(process.execPath, [`out/main/${chunk}`], { encoding: "utf8" }).stderr || [];
+  expect([chunks.length >= engines.length, chunks.flatMap(load)]).toEqual([true, []]);
 });
 
 it("has the text of every host script in place of the call that reads it", () => {

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { AnyEngine } from "../../../main/engines/api/engine";
@@ -9,6 +9,7 @@ import { chooseLength } from "../../../tools/setup/property-runs";
 import { listCaseNames, findResponse, replayCase } from "../../../tools/record/case";
 import type { UntypedValue } from "../../support/field-cases";
 import { assessMembers } from "../../../tools/record/evaluate-case";
+import { locateEngine } from "../../../tools/setup/engine-folders";
 
 /**
  * Matches a JSON key, also in JSON nested in a string, or the first word of a line such as `name:1`, `name\t1` or
@@ -46,8 +47,9 @@ const meaningfulAbsences = [
  * thousands.
  */
 function listSourceWords(id: string): ReadonlySet<string> {
-  const files = [id, "shared"].flatMap((folder) => {
-    const root = join("main/engines", folder);
+  const family = dirname(locateEngine(id));
+  const folders = [locateEngine(id), "main/engines/shared", `${family}/server`].filter(existsSync);
+  const files = folders.flatMap((root) => {
     return readdirSync(root, { recursive: true, encoding: "utf8" }).map((file) => join(root, file));
   });
   return new Set(

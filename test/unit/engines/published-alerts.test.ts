@@ -7,6 +7,7 @@ import { hostMonitoringEngine } from "../../../main/engines/registry";
 import { engines } from "../../../tools/setup/all-engines";
 import { modifiedResponses, type ModifiedResponse } from "../../support/modified-responses";
 import { assessCase } from "../../../tools/record/evaluate-case";
+import { locateEngine } from "../../../tools/setup/engine-folders";
 
 const all: readonly AnyEngine[] = [hostMonitoringEngine, ...engines];
 
@@ -44,7 +45,7 @@ describe("problems that the lab cannot produce on demand", () => {
 const getName = (finding: string): string => finding.slice(finding.indexOf("/") + 1);
 
 it.each(all.map(({ id }) => id))("%s: the table of published alerts names only findings that have a rule", (id) => {
-  const [, table = ""] = readFileSync(join("main/engines", id, "README.md"), "utf8").split("\n## Published alerts\n");
+  const [, table = ""] = readFileSync(join(locateEngine(id), "README.md"), "utf8").split("\n## Published alerts\n");
   const named = table
     .split("\n")
     .flatMap((row) => row.split("|")[2]?.match(/(?<=`(?:linux\/)?)[A-Z][A-Za-z]+(?=`)/g) ?? []);

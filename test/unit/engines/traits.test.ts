@@ -10,10 +10,10 @@ import { findEngineById, hostMonitoringEngine } from "../../../main/engines/regi
 import { engines } from "../../../tools/setup/all-engines";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/evaluate-case";
+import { locateEngine } from "../../../tools/setup/engine-folders";
 
 const assess = (id, name) => findEngineById(id).open((engine) => assessCase(engine, name));
 
-/** Returns the value as a released version stored it. */
 describe("outside an engine's folder", () => {
   const ids = [hostMonitoringEngine, ...engines].map(({ id }) => id);
   const redis = ids.filter((id) => id.startsWith("redis-"));
@@ -39,7 +39,7 @@ describe("outside an engine's folder", () => {
     const code = text.replace(/^\s*(?:\/\/|\/?\*).*$|from "[^"]+"/gm, "");
     const allowed = Object.entries(exceptions).flatMap(([path, some]) => (file.startsWith(path) ? some : []));
     return ids
-      .filter((id) => !allowed.includes(id) && !file.startsWith(`main/engines/${id}/`))
+      .filter((id) => !allowed.includes(id) && !file.startsWith(`${locateEngine(id)}/`))
       .filter((id) => {
         const inString = `["\`]${id}/`;
         const inPattern = String.raw`[\^:|]${id}(?:\|[\w|-]+)?\)?\\/`;

@@ -18,6 +18,7 @@ import {
 } from "../../../tools/setup/tiers/schedule";
 import { budgetSeconds, selectForCi } from "../../../tools/setup/tiers/selection";
 import { defineFileStages, getStageId } from "../../../tools/setup/tiers/stages";
+import { locateEngine } from "../../../tools/setup/engine-folders";
 
 const engines = ["etcd", "hdfs", "yarn", "flink"];
 
@@ -48,7 +49,7 @@ const all = [...engines.flatMap((engine) => defineFile(engine, engine, rows)), .
 const required = findRequiredTests(all, engines);
 const select = (paths: string[] | null, tests = all, wanted = "changed") =>
   [...selectForCi(tests, engines, paths).verdicts].flatMap(([test, verdict]) => (verdict === wanted ? [test] : []));
-const getSource = (engine: string) => `main/engines/${engine}/health.ts`;
+const getSource = (engine: string) => `${locateEngine(engine)}/health.ts`;
 
 it.each([
   ["docs/engines/etcd.md", []],
@@ -66,9 +67,11 @@ it.each([
 });
 
 it("every folder of main has a rule, so that its changes do not share their budget with all areas", () => {
-  const folders = readdirSync("main", { withFileTypes: true }).filter((one) => one.isDirectory());
+  const folders = readdirSync("main", { withFileTypes: true })
+    .filter((one) => one.isDirectory())
+    .flatMap(({ name }) => readdirSync(`main/${name}`).map((child) => `${name}/${child}`));
   expect(folders.length).toBeGreaterThan(30);
-  expect(folders.map(({ name }) => name).filter((name) => !findAreaRule(`main/${name}/any.ts`)?.length)).toEqual([]);
+  expect(folders.filter((name) => !findAreaRule(`main/${name}/any.ts`)?.length)).toEqual([]);
 });
 
 it("the tests of patches and restores belong to their feature, whichever engine they use", () => {

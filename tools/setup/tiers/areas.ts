@@ -1,5 +1,6 @@
 // Ties changed files to tests. Every test belongs to one area, which is an engine or one of `commonAreas`.
 import { parseEngineAndRow, type LabScenario } from "./scenario";
+import { locateEngine } from "../engine-folders";
 
 /** Features whose lab tests, in the folder of that name, are too long to share a budget with others. */
 const featureAreas = ["patch", "restore"];
@@ -20,29 +21,23 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^test\/(unit|recordings|fixtures|windows)\/|^test\/.*\.ts$|^tools\/(bench|drill|record|wine)\//, []],
   // Only `npm run test:guest` uses these.
   [/^tools\/lab\/(guest|layers\/kernel)\//, []],
-  [/^main\/engine\/shared\/postgresql-server\//, ["postgresql", "patroni"]],
-  [/^main\/engine\/shared\/redis-server\//, ["redis-cluster", "redis-replication", "redis-sentinel"]],
-  [/^main\/engine\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark", "hbase", "hive"]],
+  [/^main\/engines\/postgresql\/server\//, ["postgresql", "patroni"]],
+  [/^main\/engines\/redis\/server\//, ["redis-cluster", "redis-replication", "redis-sentinel"]],
+  [/^main\/engines\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark", "hbase", "hive"]],
   // The template of `npm run new-engine` implements this interface.
-  [/^main\/engine\/api\//, ["engines", "core", "tools"]],
-  [/^main\/patch\//, ["patch"]],
-  [/^main\/restore\//, ["restore"]],
-  [/^main\/backups\//, ["engines", "core", "restore"]],
-  [/^main\/jobs\//, ["yarn", "spark", "flink", "core"]],
-  [
-    /^main\/(engine|assess|client-check|discover|investigate|limits|load|logs|readiness|rehearsal|verify)\//,
-    ["engines", "core"],
-  ],
-  [/^main\/(recovery|operation)\//, ["engines", "core", "ssh", "app", ...featureAreas]],
-  [
-    /^main\/(monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|platform|preflight|problems|team)\//,
-    ["engines", "core", "ssh", "app"],
-  ],
-  [/^main\/probe\//, ["engines", "core", "probe"]],
-  [/^main\/ssh\//, ["ssh", "core", "probe", "import", "app", ...featureAreas]],
-  [/^main\/(import|files)\//, ["import", "app"]],
-  [/^main\/(cli|acceptance|alerts|attach|config|incidents|migrations|report|store)\//, ["core", "app"]],
-  [/^main\/electron\//, ["app", "packaging"]],
+  [/^main\/engines\/api\//, ["engines", "core", "tools"]],
+  [/^main\/operations\/patch\//, ["patch"]],
+  [/^main\/operations\/restore\//, ["restore"]],
+  [/^main\/monitor\/backups\//, ["engines", "core", "restore"]],
+  [/^main\/monitor\/jobs\//, ["yarn", "spark", "flink", "core"]],
+  [/^main\/(recovery\/runner|operations\/shared)\//, ["engines", "core", "ssh", "app", ...featureAreas]],
+  [/^main\/remote\/probe\//, ["engines", "core", "probe"]],
+  [/^main\/remote\/ssh\//, ["ssh", "core", "probe", "import", "app", ...featureAreas]],
+  [/^main\/(fleet\/import|base\/files)\//, ["import", "app"]],
+  [/^main\/app\/electron\//, ["app", "packaging"]],
+  [/^main\/engines\//, ["engines", "core"]],
+  [/^main\/(fleet|monitor|recovery|operations|app\/core|base\/ipc)\//, ["engines", "core", "ssh", "app"]],
+  [/^main\/(base|reporting|app)\//, ["core", "app"]],
   [/^(renderer|preload|tools\/(demo|gallery))\//, ["app"]],
   [/^packaging\/|^electron-builder\.yml$/, ["packaging"]],
   [/^tools\/new-engine\//, ["tools"]],
@@ -54,8 +49,11 @@ export function findAreaRule(path: string): readonly string[] | undefined {
 
 export function listAffectedAreas(path: string, engines: readonly string[]): readonly string[] {
   const areas = findAreaRule(path) ?? ["engines", ...commonAreas];
-  const owner = /^(?:main\/engine|tools\/lab\/(?:clusters|layers))\/([^/]+)/.exec(path)?.[1] ?? "";
-  const owners = findNamedEngines(owner, engines);
+  const labName = /^tools\/lab\/(?:clusters|layers)\/([^/]+)/.exec(path)?.[1] ?? "";
+  const owners = [
+    ...engines.filter((id) => path.startsWith(`${locateEngine(id)}/`)),
+    ...findNamedEngines(labName, engines),
+  ];
   if (areas.length > 0 && owners.length > 0) return owners;
   return areas.flatMap((area) => (area === "engines" ? engines : [area]));
 }
