@@ -22,10 +22,10 @@ const findUses = (pattern: RegExp) => sources.filter(({ code }) => pattern.test(
 describe("host scripts", () => {
   it("read a command line with a plain `read` only where its first word is enough", () => {
     const firstWordOnly = [
-      "discover/survey.ts",
-      "engine/postgresql/find-servers.ts",
-      "engine/postgresql/tools.ts",
-      "engine/shared/redis-server/liveness.ts",
+      "fleet/discover/survey.ts",
+      "engines/postgresql/replication/find-servers.ts",
+      "engines/postgresql/replication/tools.ts",
+      "engines/redis/server/liveness.ts",
     ];
     expect(findUses(/\bread -r [^;|\n]*<[^ ;]*cmdline/).filter((path) => !firstWordOnly.includes(path))).toEqual([]);
   });

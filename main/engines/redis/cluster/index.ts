@@ -1,6 +1,6 @@
 import { defineEngine } from "../../api/engine";
 import { createConditionEvaluator } from "../../api/recovery";
-import { readRedisClusterLoad } from "../../shared/load/redis";
+import { readRedisClusterLoad } from "../server/load";
 import { mergeWithSharedMessages } from "../../shared/messages";
 import { redisServerMessages } from "../server/messages";
 import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";

@@ -1,6 +1,6 @@
 import { createConditionEvaluator } from "../../api/recovery";
 import { defineEngine } from "../../api/engine";
-import { readRedisLoad } from "../../shared/load/redis";
+import { readRedisLoad } from "../server/load";
 import { mergeWithSharedMessages } from "../../shared/messages";
 import { redisServerMessages } from "../server/messages";
 import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";

@@ -1,7 +1,7 @@
 import { defineEngine } from "../../api/engine";
 import { createConditionEvaluator } from "../../api/recovery";
 import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
-import { readRedisLoad } from "../../shared/load/redis";
+import { readRedisLoad } from "../server/load";
 import { mergeWithSharedMessages } from "../../shared/messages";
 import { redisServerMessages } from "../server/messages";
 import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";

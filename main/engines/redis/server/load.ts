@@ -4,9 +4,9 @@ import { parseClientList } from "../../../remote/probe/parse/redis-lists";
 import { isArrayReply, parseRedisReplyOrThrow, parseStringReply } from "../../../remote/probe/parse/redis-reply";
 import { ParseError } from "../../../remote/probe/probe";
 import type { LoadReader } from "../../api/load-reader";
-import { createRedisCommandProbe } from "../../redis/server/server";
-import type { RedisServerConfig } from "../../redis/server/settings";
-import { buildClientTable, buildLoadTable, buildRateTable, sampleCounterRates } from "./load-table";
+import { createRedisCommandProbe } from "./server";
+import type { RedisServerConfig } from "./settings";
+import { buildClientTable, buildLoadTable, buildRateTable, sampleCounterRates } from "../../shared/load/load-table";
 
 /** Parses lines such as `cmdstat_get:calls=21,usec=175,usec_per_call=8.33`. */
 function parseCommandCalls(text: string): ReadonlyMap<string, number> {
