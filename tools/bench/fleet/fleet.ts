@@ -1,5 +1,4 @@
 import { loadavg } from "node:os";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { groupBy } from "../../../contract/logic/lists";
 import type { Cluster } from "../../../contract/model/inventory";

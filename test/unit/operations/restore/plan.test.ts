@@ -309,7 +309,7 @@ describe("the program of a copy", () => {
   ])("has only its own scripts: %s, %s, for a rebuild %i, %s", (dialect, tool, is_for_rebuild, verb, expected) => {
     const { stdin } = buildProgramCommand({ tool, dialect, node: "n1", settings: { is_for_rebuild } }, verb);
     const isIncluded = (name) =>
-      stdin.includes(loadScript(new URL(`../../../main/restore/host/${name}.sh`, import.meta.url)));
+      stdin.includes(loadScript(new URL(`../../../../main/operations/restore/host/${name}.sh`, import.meta.url)));
     const optional = ["postgres-dump", "mysql-dump", "search-wal", "postgres-service", "mysql-service"];
     expect(optional.filter(isIncluded)).toEqual(expected);
   });

@@ -61,7 +61,10 @@ it("does not take a replication filter for a loss", async () => {
 
 it("does not take the silence of an old journal for proof", async () => {
   const run = await failOver([]);
-  expect([assessRunLoss(run).answer, assessRunLoss({ ...run, traits: undefined }).answer]).toEqual(["none", "unknown"]);
+  expect([assessRunLoss(run).answer, assessRunLoss({ ...run, areEffectsUnknown: true }).answer]).toEqual([
+    "none",
+    "unknown",
+  ]);
 });
 
 it.each([
