@@ -19,7 +19,7 @@ export function isSameSubject(one: AffectedResource, other: AffectedResource): b
   return other.kind === "object" && one.member === other.member && one.object === other.object;
 }
 
-/** A finding of an earlier version names only the code of its cause. */
+/** Until the problems are built, a finding names only the code of its cause. */
 export function isSymptom({ causedBy, explainedBy }: Finding): boolean {
   return (causedBy === undefined ? explainedBy : causedBy) !== null;
 }
@@ -39,7 +39,7 @@ export function isCrash(exit: ExitKind | undefined): boolean {
 
 /**
  * Returns the roots of the problems, worst first. A symptom whose cause is not in the list counts as a root, and so does
- * the first finding of a cycle that an earlier version stored.
+ * the first finding of a cycle of codes.
  */
 export function listRootCauseFindings(findings: readonly Finding[]): readonly Finding[] {
   const shown = findings.filter((one) => !isSymptom(one));
@@ -154,12 +154,12 @@ export function listConsequentFindingsChronologically(
 }
 
 function isDirectConsequence(one: Finding, cause: Finding): boolean {
-  if (one.causedBy === undefined) return wasStoredAsConsequence(one, cause);
+  if (one.causedBy === undefined) return isExplainedByCode(one, cause);
   return one.causedBy !== null && isSameFinding(one.causedBy, cause);
 }
 
-/** Earlier versions stored only the cause's code. All unreachable hosts share one, so the error or the host must match too. */
-function wasStoredAsConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
+/** All unreachable hosts share one code, so the error or the host must match too. */
+function isExplainedByCode(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
   if (code === serverAtFaultCode) return subject.kind === "member" && findOrigin(one) === subject.member;
   if (reason === undefined || JSON.stringify(one.reason) === JSON.stringify(reason)) return true;

@@ -8,7 +8,7 @@ export interface ServiceInterval extends TimeInterval {
   readonly isMeasured?: true;
 }
 
-/** Earlier versions stored only the level, and so does an outage that was confirmed afterwards. */
+/** For an event that has only a level, such as an outage that was confirmed afterwards. */
 const serviceByLevel: Readonly<Record<HealthLevel, Service>> = {
   ok: "all",
   watch: "all",

@@ -1,7 +1,7 @@
 import { escapeInvisibleChars } from "./escape-invisible";
 import { redact } from "./redact";
 
-/** Earlier releases ignore a record on a host that has a longer text. */
+/** The limit of a text in a record on a host, which other installations read too. */
 export const maxSharedTextLength = 300;
 
 /** Makes a text fit a record on the hosts. A second call changes nothing, so a record that was read can be written again. */

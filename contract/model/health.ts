@@ -60,10 +60,10 @@ export type ExitKind = z.infer<typeof exitKindSchema>;
 
 export const findingSchema = z.object({
   code: findingCodeSchema,
-  /** Absent in findings that earlier versions stored. Read it with `getFindingKind`. */
+  /** Absent if no health rule raised it. Read it with `getFindingKind`. */
   kind: findingKindSchema.optional(),
   traits: traitsSchema.optional(),
-  /** Absent in findings that earlier versions stored. Read it with `leadsTo`. */
+  /** Read it with `leadsTo`. */
   consequences: consequencesSchema.optional(),
   level: healthLevelSchema.exclude(["ok"]),
   subject: findingSubjectSchema,
@@ -82,7 +82,7 @@ export const findingSchema = z.object({
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),
-  /** The finding whose symptom this is, or null for the root of a problem. Absent in findings of earlier versions. */
+  /** The finding whose symptom this is, or null for the root of a problem. Absent until the problems are built. */
   causedBy: findingIdentitySchema.nullable().optional(),
   /** The code of the cause, if this finding says nothing beyond it. Scripts get every finding that has none. */
   explainedBy: findingCodeSchema.nullable(),
@@ -113,7 +113,7 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
     roundTripMs: z.number(),
     /**
      * The expiry time of the SSH certificate used to reach the host, by this computer's clock. Null if no certificate
-     * was used or the expiry is unknown, as in data recorded by older versions.
+     * was used or the expiry is unknown.
      */
     certifiedUntil: z.number().nullable().default(null),
   }),

@@ -207,7 +207,7 @@ export type MemberChangeSinceDiscovery = z.infer<typeof memberChangeSchema>;
 
 export const rediscoverySchema = discoverySchema.omit({ clusters: true }).extend({
   changes: z.array(memberChangeSchema),
-  /** The old leaders whose fence is still to be made. Absent from earlier versions. */
+  /** The old leaders whose fence is still to be made. */
   unfenced: z.array(z.string()).optional(),
 });
 export type Rediscovery = z.infer<typeof rediscoverySchema>;

@@ -12,13 +12,13 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("level"),
     level: healthLevelSchema,
-    /** Absent in the history of earlier versions. */
+    /** If absent, it follows from the level. */
     service: serviceSchema.optional(),
     /** Set while the cluster counted on a server that could not be read. */
     awaitsUnread: z.literal(true).optional(),
     /** The work that explained every finding of an outage. */
     plannedWork: messageSchema.optional(),
-    /** Set on an outage that no work explained. Earlier versions left that open, or set only `plannedWork`. */
+    /** Set on an outage that no work explained. */
     isUnplanned: z.literal(true).optional(),
     /** Set while a canary wrote, and would have felt whatever refused clients. Its pauses then replace `service`. */
     isMeasured: z.literal(true).optional(),

@@ -33,7 +33,7 @@ export const incidentSummarySchema = z.object({
   actedMs: z.number().nullable(),
   /** The end of the incident or, if it has none, the last poll that showed it. */
   untilMs: z.number(),
-  /** From `getIncidentLengthMs`, for the first cluster. Absent in the replies of earlier versions. */
+  /** From `getIncidentLengthMs`, for the first cluster. */
   lengthMs: z.number().optional(),
   runIds: z.array(z.string()),
 });
@@ -109,7 +109,7 @@ export type IncidentTask = z.infer<typeof taskSchema>;
 
 const chartsSchema = z.object({
   window: timeIntervalSchema,
-  /** The times that the incident's length counts. Absent in the replies of earlier versions. */
+  /** The times that the incident's length counts. */
   outages: z.array(timeIntervalSchema).optional(),
   history: metricHistorySchema,
   specs: z.array(

@@ -10,7 +10,7 @@ export function describeImportedHost({ name, login, groups, source }: ImportedHo
   return { ...describeLogin(name, login), groups, ...(source !== "" && { source }) };
 }
 
-/** They are never pruned, because a file from an earlier release lists none, and clusters may depend on them. */
+/** They are never pruned, because a file need not list them, and clusters may depend on them. */
 export function listImportedHostItems(config: Config): Item[] {
   return Object.entries(config["imported-hosts"] ?? {}).map(([name, given]): Item => {
     const { groups = [], source = "" } = given;

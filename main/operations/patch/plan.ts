@@ -166,7 +166,7 @@ function canSpareTogether(scene: LossScene, clusterId: string, nodes: readonly s
   return listHarms(scene, seen, nodes).length === 0;
 }
 
-/** The keys are absent if they would be empty, so that the fingerprint of such a plan is that of earlier releases. */
+/** The keys are absent if they would be empty. */
 function listDutyLimits({ duties = [], observed }: LossScene, hosts: readonly JudgedHost[]): Partial<ApprovedLimits> {
   const own = duties.filter((duty) => hosts.some(({ node }) => node === duty.node));
   const casualties = own.flatMap(({ node, effect, clusterId, message }) => {
