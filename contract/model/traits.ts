@@ -194,8 +194,6 @@ export type Trait =
   | TableTrait
   | ColumnTrait
   | ClaimTrait
-  /** On a warning: some server could not follow the successor. Nothing reads it, but released JSON reports have its keys. */
-  | "cannot-follow"
   /** A tolerance that counts the leader with its successors, and falls to zero without a sole leader. */
   | "leadership"
   /** On an engine's title: its clusters keep no copies of their users' data. */

@@ -57,8 +57,6 @@ const lossMeasurementSchema = z.object({
   isLowerBound: z.boolean(),
   /** Absent in older records, which have only the two keys above. */
   comparison: lossComparisonSchema.optional(),
-  /** Only in the records of earlier versions. */
-  wayBack: z.string().nullable().optional(),
 });
 export type LossMeasurement = z.infer<typeof lossMeasurementSchema>;
 

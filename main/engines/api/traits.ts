@@ -31,19 +31,14 @@ const commonTraits: SharedTraits = {
   leadership: ["tolerance.service"],
 };
 
-/** Released reports list these for every engine, also for one that has no such finding. */
-const releasedTraits = {
-  interruption: ["ClientAddressOnReplica", "ClientAddressReadOnly", "ClientAddressUnreachable"],
-};
-
 /** Merges an engine's declarations with the shared ones. */
 export function declareTraits(engine: string, own: TraitDeclarations, ...shared: readonly SharedTraits[]): TraitTable {
   const table: TraitTable = {};
-  const add = (declarations: SharedTraits | typeof releasedTraits, prefix: string): void => {
+  const add = (declarations: SharedTraits, prefix: string): void => {
     for (const [trait, codes] of Object.entries(declarations))
       for (const code of codes) (table[prefix + code] ??= []).push(trait);
   };
-  for (const declarations of [commonTraits, releasedTraits, ...shared]) add(declarations, `${engine}/`);
+  for (const declarations of [commonTraits, ...shared]) add(declarations, `${engine}/`);
   add(own, "");
   return table;
 }

@@ -1,7 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("mysql", {
-  "cannot-follow": ["mysql/warning.newer-version"],
   peer: ["mysql/role.synced"],
   lag: ["mysql/figure.lagTime", "mysql/figure.lagTransactions"],
   "lag-time": ["mysql/figure.lagTime"],

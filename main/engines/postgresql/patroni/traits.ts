@@ -1,11 +1,6 @@
 import { declareTraits } from "../../api/traits";
 
 export const traits = declareTraits("patroni", {
-  "cannot-follow": [
-    "patroni/successor.refuses-standbys",
-    "patroni/warning.cannot-follow",
-    "patroni/warning.limit-higher",
-  ],
   leads: ["patroni/role.standby-leader"],
   lag: ["patroni/figure.lag"],
   "lag-bytes": ["patroni/figure.lag"],

@@ -1,11 +1,6 @@
 import { declareTraits } from "../../api/traits";
 
 export const traits = declareTraits("postgresql", {
-  "cannot-follow": [
-    "postgresql/successor.refuses-standbys",
-    "postgresql/warning.cannot-follow",
-    "postgresql/warning.limit-higher",
-  ],
   replica: ["postgresql/role.standby"],
   lag: ["postgresql/figure.lagTime"],
   "lag-time": ["postgresql/figure.lagTime"],

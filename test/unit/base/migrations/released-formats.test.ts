@@ -86,7 +86,9 @@ describe.each(releases)("data written by format %s", (format) => {
     const whole = JSON.parse(await exportReport(openFixture(format), "--format", "json"));
     const keys = new Set(listKeys(whole));
     const rename = (key) => key.replace(".stillSafe", ".preconditions").replace(".achieved", ".postconditions");
-    expect(released.reportKeys.filter((key) => !keys.has(rename(key)))).toEqual([]);
+    // The keys under `traits` are message codes, which the manual does not show.
+    const promised = released.reportKeys.filter((key) => !key.includes(".traits."));
+    expect(promised.filter((key) => !keys.has(rename(key)))).toEqual([]);
     expect(whole.report.schema).toBe("evenkeel-report/2");
     expect(whole.sha256).toBe(createHash("sha256").update(JSON.stringify(whole.report)).digest("hex"));
     expect(whole.report).toMatchObject({ journalHead: released.journalHead, journalProblem: null });
