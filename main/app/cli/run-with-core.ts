@@ -24,8 +24,9 @@ export async function runWithCore(
       output,
       getUserFacingMessage(error) ?? createMessage("cli/not-started", { directory, problem: (error as Error).message }),
     );
+  // An attached command needs the local data too, for its login to the server.
+  await migrateDataDirectory(directory).catch(explain);
   if (!isAttached && !isMissing(directory)) {
-    await migrateDataDirectory(directory).catch(explain);
     try {
       const exitCode = await command.runWithoutCore?.(output, directory, args, options);
       if (typeof exitCode === "number") return exitCode;

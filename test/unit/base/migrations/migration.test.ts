@@ -47,6 +47,12 @@ it("changes nothing while an older watch runs, and names its process", async () 
   expect(await evenkeel("list")).toMatchObject({ code: 0, out: "orders\tpostgresql\t3" });
 });
 
+it("also precedes a command that works through a server", async () => {
+  const { data, evenkeel } = openFixture(latest);
+  expect((await evenkeel("list", "--server", "keel-1")).code).toBe(3);
+  expect(readRecord(data, "inventory")).toHaveLength(1);
+});
+
 it("upgrades again after someone has put the backup back", async () => {
   const { data, evenkeel } = openFixture(latest);
   await evenkeel("preferences", "read-only=on");
