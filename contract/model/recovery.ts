@@ -384,7 +384,7 @@ export const runRecordSchema = z.object({
   handover: handoverSchema.optional(),
   /** The long operation whose approval covers this run. */
   operationId: z.string().optional(),
-  /** Set if the run was ended during its custom command so that a recovery could start. It then holds back no other run. */
+  /** Set if the run was ended so that a recovery could start. It then holds back no other run. */
   gaveWay: z.literal(true).optional(),
   rehearsal: rehearsalHalfSchema.optional(),
   state: runStateSchema,

@@ -52,7 +52,7 @@ test("an import is previewed and changes nothing until it is accepted, using onl
   await checkAllAppearances(page, "12-import-empty");
   await page.keyboard.press("Enter");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("ops@db03");
-  expect(() => kept()).toThrow("ENOENT");
+  expect(kept()).toBe("null");
   await expect(choose).toBeFocused();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Tab");

@@ -10,7 +10,7 @@ import type { PinnedCertificateStore } from "../../main/remote/probe/wire/tls";
 import { createServiceClient, type ServiceClient } from "../../main/remote/probe/wire/wire";
 import type { Prompter } from "../../main/remote/ssh/prompter";
 import { openAuditLog } from "../../main/base/store/audit-log";
-import { openStateIn } from "./stores";
+import { openState } from "../../main/base/store/state";
 
 /** Supplies passwords by user from a list. `onResult` receives whether each password was accepted. */
 export function createFakePasswords(
@@ -35,7 +35,7 @@ export function openWire(
   const desk = createCertificateStore({
     clock: systemClock,
     operator: "me",
-    document: openStateIn(directory).openDocument(
+    document: openState({ directory, nowMs: Date.now, noted: () => undefined }).openDocument(
       { kind: "certificates", schema: z.array(pinnedTlsCertificateSchema) },
       [],
     ),

@@ -68,7 +68,7 @@ function outlineRolling(runner: RecoveryRunner, record: RollingRecord, all: read
     canContinue: hasRest && !isRunUnresolved(last),
     waitsFor: toNotes("", [runner.findWait(last.runId) ?? []].flat()),
     problems: hasFailed ? toNotes("", [last.verdict ?? []].flat()) : [],
-    isAcknowledged: !last.needsAcknowledgement && !hasRest,
+    isAcknowledged: last.endedAt !== null && !last.needsAcknowledgement && !hasRest,
   };
 }
 

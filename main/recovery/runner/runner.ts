@@ -32,7 +32,7 @@ import { omitAdviceToSave } from "../../../contract/logic/saved-writes";
 import { compareBeforeReturn } from "./plan/compare-replaced";
 import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
-import { findRunToOvertake, warnOfOvertaking } from "./give-way";
+import { findRunToOvertake } from "./give-way";
 import { isJobScope } from "./host-scope";
 
 export type RunParent = Pick<RunRecord, "operationId" | "rehearsal" | "isAutomatic">;
@@ -185,11 +185,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     // the plan. It is the likely cause of the cluster's current state.
     if (rival !== null) return { state: "refused", objections: [rival] };
     if (response.state === "refused") return response;
-    const warnings = [
-      ...warnOfOvertaking(listRawRuns(clusterId), response.plan),
-      ...omitAdviceToSave(shared, response.plan),
-      ...response.plan.warnings,
-    ];
+    const warnings = [...omitAdviceToSave(shared, response.plan), ...response.plan.warnings];
     return { ...response, plan: { ...response.plan, warnings } };
   }
 
@@ -205,8 +201,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     const { clusterId } = cluster;
     assertCanRecover(clusterId);
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
-    const isByPerson = by.isAutomatic !== true && by.operationId === undefined;
-    const overtaken = findRunToOvertake(listRawRuns(clusterId), plan, isByPerson);
+    const overtaken = findRunToOvertake(listRawRuns(clusterId), plan);
     if (overtaken !== undefined) {
       // A plan that no longer holds must not end the other run.
       await revalidatePlan(pending);

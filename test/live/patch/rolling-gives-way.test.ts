@@ -37,7 +37,7 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
 
     const { plan } = await ask("failover", "c", successor, "--dry-run");
     const failover = await run("failover", "c", successor, "--fingerprint", plan.fingerprint);
-    expect(failover).toEqual({ code: 0, text: expect.stringContaining(`its command on ${busy}`) });
+    expect(failover.code).toBe(0);
     expect((await ask("runs")).operations).toMatchObject([{ kind: "patch" }]);
 
     await lab.run(busy, "touch /root/go");

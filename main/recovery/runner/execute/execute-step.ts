@@ -77,11 +77,9 @@ export async function executeStep(
   saveRunStepChange(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
   const sending = sendStep(deps, live.run(), index, effect, work.lease.id);
   const waiting = waitForStepWithProgress(deps, live, work, index, sending);
-  const performed = await (isCustomCommand(step) || isHarmless(live.run()) ? live.awaitCommand(waiting) : waiting);
-  if (performed === null) {
-    const code = isCustomCommand(step) ? "recovery/gave-way" : "recovery/gave-way.harmless";
-    return { state: "unknown", reason: createMessage(code, { node: step.node }), endsRun: true };
-  }
+  const performed = await (isHarmless(live.run()) ? live.awaitCommand(waiting) : waiting);
+  if (performed === null)
+    return { state: "unknown", reason: createMessage("recovery/gave-way.harmless"), endsRun: true };
   switch (performed.kind) {
     case "not-sent":
       return { state, reason: performed.reason, unsent: performed.isRefused ? "refused" : "failed" };

@@ -149,7 +149,7 @@ export function createRunExecutor(
     return outcome;
   }
 
-  /** Ends a run during its custom command. If the command has just ended, the run starts its server first. */
+  /** Ends a harmless run without waiting for its command. */
   async function giveWay(runId: string): Promise<void> {
     const control = activeRuns.get(runId);
     if (control === undefined) return;

@@ -46,7 +46,7 @@ async function open(...runs) {
     await turn();
   }
   const abandon = (operationId) => operations.requests["operation:abandon"]({ operationId });
-  return { listed: await operations.requests["operation:list"](), abandon, calls };
+  return { listed: await operations.requests["operation:list"](), abandon, calls, deps: operations.deps };
 }
 
 const pauseAllocation = step("a", "kept", {
@@ -110,6 +110,13 @@ it.each([
   });
   const [{ owes }] = (await open(buildRun({ steps: [pauseAllocation, step("a", "broken")] }), other)).listed;
   expect(owes.map(({ message }) => message.code)).toEqual(Array(count).fill("operation/owes.setting"));
+});
+
+it("is not taken for abandoned by another process while its first server restarts", async () => {
+  const { deps } = await open(buildRun({ state: "running", endedAt: null, steps: [step("a", "sent")] }));
+  const reader = createOperationController(deps);
+  followRollingRestarts(reader);
+  expect(await reader.requests["operation:list"]()).toMatchObject([{ state: "interrupted" }]);
 });
 
 it("acknowledges the runs that still need it when it is abandoned", async () => {

@@ -1,18 +1,15 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { followRollingRestarts } from "../../../../main/operations/shared/rolling";
-import { buildStep, buildTurn, cluster, createModel } from "../patch/model";
-import { buildCommandStep } from "../../../../main/operations/patch/command-steps";
+import { buildTurn, cluster, createModel } from "../patch/model";
 
 function compose(action, steps) {
   return { action, baseEffect: "interruption", plan: () => ({ steps, warnings: [], assumptions: [], goal: [] }) };
 }
 
 const rollingRestart = "fake/rolling-restart";
-const planStart = (model, member) =>
-  model.runner.plan(cluster, compose("fake/start", [buildStep("start", member, "runs")]), member);
-const approve = (model, { plan }, parent) =>
-  model.runner.approve(plan.planId, plan.fingerprint, plan.confirmation.text ?? "", "", parent);
+const approve = (model, { plan }) =>
+  model.runner.approve(plan.planId, plan.fingerprint, plan.confirmation.text ?? "", "");
 
 function openKind(model) {
   const { operations } = model;
@@ -23,43 +20,6 @@ function openKind(model) {
 }
 
 const planRestart = (model) => model.runner.plan(cluster, rollingRestart, "all");
-
-/** Starts a run that has stopped c and waits for a command there, and crashes the leader. */
-async function crashDuringCommand() {
-  const model = createModel();
-  let finishCommand;
-  model.onSend = (text) => text === "command c" && new Promise((resolve) => (finishCommand = resolve));
-  const [stop, start] = buildTurn("c");
-  const steps = [stop, buildCommandStep(stop, "update"), start];
-  const { runId } = await approve(model, await model.runner.plan(cluster, compose(rollingRestart, steps), "all"));
-  await vi.waitFor(() => expect(model.sent).toEqual(["stop c", "command c"]));
-  model.world.stopped = ["c", "a"];
-  return { model, findRun: () => model.runner.runs("fake").find((run) => run.runId === runId), finishCommand };
-}
-
-it("a run gives way to a recovery of another server, and leaves its command to finish", async () => {
-  const { model, findRun, finishCommand } = await crashDuringCommand();
-  const response = await planStart(model, "a");
-  expect(response.plan.warnings).toMatchObject([{ code: "recovery/warning.overtakes", facts: { node: "c" } }]);
-  expect(await model.runner.ended((await approve(model, response)).runId)).toMatchObject({ state: "done" });
-  expect(findRun()).toMatchObject({ state: "in-doubt", verdict: { code: "recovery/gave-way" } });
-
-  finishCommand();
-  await vi.waitFor(() => expect(findRun().state).toBe("stopped"));
-  expect(model.sent).toEqual(["stop c", "command c", "start a"]);
-});
-
-it.each([
-  ["needs the command's host", "c", undefined],
-  ["belongs to another operation", "a", { operationId: "other" }],
-])("does not give way to a plan that %s", async (_, member, parent) => {
-  const { model, findRun } = await crashDuringCommand();
-  await expect(approve(model, await planStart(model, member), parent)).rejects.toMatchObject({
-    sentence: { code: "recovery/another-run" },
-  });
-  await turn();
-  expect(findRun().state).toBe("running");
-});
 
 it("finishes the present server and stops no other once its approval has expired", async () => {
   const model = createModel();
