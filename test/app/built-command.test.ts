@@ -74,9 +74,18 @@ it("a core that may run for long has loaded every chunk that it can need", () =>
   run("thresholds", "--data", directory);
   const unloaded = listChunks().filter((name) => !listLoadedChunks().includes(name));
   // Any other would be missing after an upgrade, in an app or `watch` that is still running. Those print no PDF
-  // with this printer: the command that asks for one does.
+  // with this printer: the command that asks for one does. `build` and `replace-files` are a migration, which precedes the core.
   expect(new Set(unloaded.map((name) => name.replace(/(?:-[\w-]{8})?\.cjs$/, "")))).toEqual(
-    new Set(["config-files", "core-process", "entries", "index", "mcp-server", "pdf-printer"]),
+    new Set([
+      "build",
+      "config-files",
+      "core-process",
+      "entries",
+      "index",
+      "mcp-server",
+      "pdf-printer",
+      "replace-files",
+    ]),
   );
 });
 

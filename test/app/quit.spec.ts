@@ -4,6 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp } from "./launch";
+import { readRecord } from "../../tools/lab/saved-state";
+import { tryAcquireLock } from "../../main/base/store/lock";
+import { defaultPreferences } from "../../contract/model/preferences";
 
 let directory: string;
 test.beforeEach(() => {
@@ -48,5 +51,16 @@ test("a core that cannot start reports the reason, and starts once the cause is 
   rmSync(join(directory, "state.sqlite"), { recursive: true });
   await expect(page.getByText("background process has stopped")).toBeHidden({ timeout: 40_000 });
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
+  await app.close();
+});
+
+test("names an older process that holds the data, and upgrades the data once that has gone", async () => {
+  writeFileSync(join(directory, "preferences.json"), JSON.stringify({ ...defaultPreferences, colours: "dark" }));
+  const older = tryAcquireLock(join(directory, "journal.lock"), "older");
+  const { app, page } = await launchApp(directory, join(directory, "ssh_config"));
+  await expect(page.getByText(`An older Evenkeel (process ${process.pid}`).first()).toBeVisible();
+  older.release();
+  await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible({ timeout: 40_000 });
+  expect(readRecord(directory, "preferences")).toMatchObject({ colours: "dark" });
   await app.close();
 });

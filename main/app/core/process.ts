@@ -4,7 +4,7 @@ import { migrateDataDirectory } from "../../base/migrations";
 import { createMainProcessClient } from "../../base/ipc/electron-client";
 import type { MessageToCore, MessageToElectron } from "../../base/ipc/process-protocol";
 import type { BackendApi } from "../../base/ipc/port";
-import { getUserFacingMessage } from "../../base/ipc/user-facing-error";
+import { StoreError } from "../../base/store/store-error";
 
 /**
  * The core runs in its own process, so that the window stays responsive while the core is busy and survives if the core
@@ -41,7 +41,7 @@ function loadOtherParts(): void {
 
 function reportFailedStart(error: unknown): void {
   const problem = error instanceof Error ? error.message : String(error);
-  sendToElectron({ kind: "failed", problem, sentence: getUserFacingMessage(error) });
+  sendToElectron({ kind: "failed", problem, sentence: error instanceof StoreError ? error.sentence : null });
 }
 
 function receive(data: MessageToCore): void {

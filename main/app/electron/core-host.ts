@@ -6,6 +6,7 @@ import type { ElectronResponse, MessageToCore, MessageToElectron } from "../../b
 import type { CoreDeps } from "../../base/ipc/port";
 import type { NativeUiController } from "./desktop";
 import { createIpcFailure, validateIpcRequest, type IpcSender } from "./validate-request";
+import { formatStoreMessage } from "./newer-data";
 
 export interface CoreSupervisorDeps {
   readonly corePath: string;
@@ -105,7 +106,10 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
         return initializeDesktop();
       case "failed":
         console.error(message.problem);
-        startupError = message.sentence ?? createMessage("request/core-not-started", { problem: message.problem });
+        startupError =
+          message.sentence === null
+            ? createMessage("request/core-not-started", { problem: message.problem })
+            : createMessage("request/core-blocked", { reason: formatStoreMessage(message.sentence) });
         core?.kill();
         return;
       case "reply":

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { app, dialog } from "electron";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import type { Message } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import en from "../../base/store/messages.en.json";
 import zhCN from "../../base/store/messages.zh-CN.json";
 
@@ -17,15 +17,16 @@ export function switchToTemporaryUserData(): void {
   process.once("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
 }
 
-/**
- * Shows why the app cannot open, then exits. Uses the system language, because the saved preference cannot be read from
- * a newer data format.
- */
+/** Without a core, the window has neither the store's messages nor the saved language, so this uses the system's. */
+export function formatStoreMessage(message: Message): string {
+  return app.getLocale().startsWith("zh") ? formatMessage(zhCN, "zh-CN", message) : formatMessage(en, "en", message);
+}
+
+/** Shows why the app cannot open, then exits. */
 export async function exitOnNewerDataFormat(reason: Message): Promise<void> {
   await app.whenReady();
-  const [catalogue, language] = app.getLocale().startsWith("zh") ? ([zhCN, "zh-CN"] as const) : ([en, "en"] as const);
-  const detail = formatMessage(catalogue, language, reason);
+  const [message, detail] = [formatStoreMessage(createMessage("store/newer.title")), formatStoreMessage(reason)];
   console.error(detail);
-  await dialog.showMessageBox({ type: "warning", title: "Evenkeel", message: catalogue["store/newer.title"], detail });
+  await dialog.showMessageBox({ type: "warning", title: "Evenkeel", message, detail });
   app.exit(3);
 }

@@ -81,8 +81,14 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     });
     await evenkeel.run("clients", "remove-query", "c");
 
-    const command = `echo "listen_addresses = 'localhost'" >> /var/lib/postgresql/15/main/postgresql.auto.conf`;
-    await lab.run("p2", command);
+    // The setting changes while the server is down, so that no plan can foresee it.
+    const dropIn = "/run/systemd/system/postgresql@15-main.service.d";
+    await lab.run(
+      "p2",
+      `mkdir -p ${dropIn}
+      echo "echo listen_addresses = localhost >>/var/lib/postgresql/15/main/postgresql.auto.conf" >/root/shut-out
+      printf '[Service]\\nExecStopPost=/bin/sh /root/shut-out\\n' >${dropIn}/shut-out.conf; systemctl daemon-reload`,
+    );
     const { outcome, run } = await approve("recover", "c", "restart-server", "p2");
     expect([outcome, run.verdict.text]).toEqual([
       "failed",

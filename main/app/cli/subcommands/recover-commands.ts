@@ -19,6 +19,7 @@ import { printTable, addTranslatedText } from "../output";
 import { findClusterRecoveryBlockers } from "../read-runs";
 import { stripEnginePrefix } from "../run-text";
 import { suggestCorrections } from "../suggest";
+import { planAndPatch } from "./patch-commands";
 
 type Shortcut = "failover" | "switchover";
 
@@ -116,7 +117,6 @@ async function patchRestartedHosts(
   const restarted = listRestartedMembers(restart);
   const hosts = members.flatMap(({ member, node }) => (restarted.includes(member) ? node : []));
   if (hosts.length === 0) return printPlanRefusalReasons(context, [createMessage("recovery/no-place-for-command")]);
-  const { planAndPatch } = await import("./patch-commands");
   return planAndPatch(context, [...new Set(hosts)], { ...options, parallel: "1" });
 }
 
