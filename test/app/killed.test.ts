@@ -52,6 +52,8 @@ it.each([...Array(directoryCount).keys()])("loses nothing that it has confirmed,
   const original = await readCopy(fixture);
   let known = original.reason;
   for (let round = 0; round < roundsPerDirectory; round += 1) {
+    // A migration that is killed every time would leave no round for the changes.
+    if (round === roundsPerDirectory / 2) await migrateDataDirectory(fixture.data);
     const names = readdirSync(fixture.data);
     const isMigrated = names.includes("state.sqlite") && !names.some((name) => name.startsWith("upgrade."));
     const wanted = `round ${round}`;
