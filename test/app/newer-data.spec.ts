@@ -19,7 +19,7 @@ for (const command of [[], ["list"]])
     let text = "";
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += String(piece)));
     try {
-      await expect.poll(() => text, { timeout: 60_000 }).toMatch(/marker\.json was written by a newer version/);
+      await expect.poll(() => text, { timeout: 60_000 }).toMatch(/format\.json was written by a newer version/);
       // Without a command, the message box stays open until it is dismissed.
       if (command.length === 0) child.kill();
       const [exitCode] = await exited;

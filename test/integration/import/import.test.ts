@@ -362,7 +362,7 @@ describe("evenkeel import", () => {
       "Hosts: 2 new, 0 changed, 0 removed, 0 unchanged, 0 unreadable.",
       "Nothing was changed. Add --accept to apply these changes.",
     ]);
-    expect(() => kept()).toThrow("ENOENT");
+    expect(kept()).toBeNull();
     expect(await evenkeel("import", path, "--accept")).toBe(0);
     expect(lines.at(-1)).toBe("Applied: 2 new, 0 changed, 0 removed.");
     put("hosts", "db1 ansible_user=root ansible_port=2222\ndb3\n");
@@ -402,7 +402,7 @@ describe("evenkeel import", () => {
     const path = put("hosts", "db1 ansible_user=ops\n");
     expect(await evenkeel("import", path, "--accept")).toBe(3);
     expect(lines.at(-1)).toContain("A recovery is in progress on orders. Nothing was imported");
-    expect(() => kept()).toThrow("ENOENT");
+    expect(kept()).toBeNull();
     for (const run of here.journal.lines) journal.write(run);
     journal.close();
     expect(await evenkeel("import", path, "--accept")).toBe(0);
