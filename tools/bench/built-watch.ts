@@ -1,7 +1,7 @@
 // Runs the built `evenkeel watch`. Measuring the sources would include tsx, which slows every closure that is created.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -11,7 +11,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import { connectToJournalHolder } from "../../main/app/cli/remote-core";
 import { readProcessUsage } from "./real-app";
 import { builtCli, plainEnvironment, runBuiltCli } from "./built-cli";
-import { readRecord, writeRecord } from "../lab/saved-state";
+import { readRecord } from "../lab/saved-state";
 
 export interface BuiltWatch {
   readonly directory: string;
@@ -53,7 +53,8 @@ export async function requireActivity(watch: BuiltWatch, { clusterId, name }: Cl
 
 export function createDataDirectory(clusters: readonly Cluster[]): string {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-bench-"));
-  writeRecord(directory, "inventory", clusters);
+  // Every build reads this file, so an earlier one can be run beside this one.
+  writeFileSync(join(directory, "inventory.json"), JSON.stringify(clusters));
   return directory;
 }
 

@@ -1,5 +1,8 @@
 // This build and the last release, one as the client of the other's `watch`. It needs the repository's history.
 import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { builtCli } from "../../../../tools/bench/built-cli";
 import { discoverCluster, startBuiltWatch } from "../../../../tools/bench/built-watch";
@@ -9,6 +12,8 @@ import { describeMissingPrerequisite, startEmbeddedCluster } from "../../../../t
 const release = "714a9ba6c";
 
 describe.skipIf(describeMissingPrerequisite() !== null)("a client and a watch of different versions", () => {
+  const ownDirectory = mkdtempSync(join(tmpdir(), "evenkeel-client-"));
+  afterAll(() => rmSync(ownDirectory, { recursive: true }));
   let lab, cluster, releasedCli;
   beforeAll(async () => {
     releasedCli = ensureEarlierBuild(release).cliPath;
@@ -19,9 +24,10 @@ describe.skipIf(describeMissingPrerequisite() !== null)("a client and a watch of
 
   async function runBesideWatch(watchCli, clientCli, listCommands) {
     const watch = await startBuiltWatch("test", lab.sshConfigPath, [cluster], watchCli);
+    const dataOf = (line) => (line.includes("--server") ? ownDirectory : watch.directory);
     const run = (line) =>
       new Promise((done) => {
-        const args = [clientCli, ...line.split(" "), "--data", watch.directory, "--ssh-config", lab.sshConfigPath];
+        const args = [clientCli, ...line.split(" "), "--data", dataOf(line), "--ssh-config", lab.sshConfigPath];
         execFile(process.execPath, args, (error, out, err) => done({ code: error?.code ?? 0, text: out + err }));
       });
     try {
@@ -31,16 +37,16 @@ describe.skipIf(describeMissingPrerequisite() !== null)("a client and a watch of
     }
   }
 
-  it("a newer command asks for the upgrade of watch, and polls the hosts directly where it can", async () => {
+  it("a newer command asks for the upgrade of watch, and leaves its data alone", async () => {
     const [attached, recovery, status] = await runBesideWatch(releasedCli, builtCli, (server) => [
       `status ${server}`,
       "switchover orders keel-2 --yes",
       "status orders",
     ]);
-    const refusal = { code: 3, text: expect.stringMatching(/is version 0\.3\.0 .*Upgrade it there/s) };
-    expect([attached, recovery]).toEqual([refusal, refusal]);
+    expect(attached).toEqual({ code: 3, text: expect.stringMatching(/is version 0\.3\.0 .*Upgrade it there/s) });
+    const refusal = { code: 3, text: expect.stringContaining("An older Evenkeel") };
+    expect([recovery, status]).toEqual([refusal, refusal]);
     expect((await lab.primary())?.name).toBe("keel-1");
-    expect(status.text).toMatch(/^orders +postgresql/m);
   });
 
   it("an older client gets a message to upgrade", async () => {
