@@ -156,7 +156,10 @@ export async function initializeStore(): Promise<void> {
   subscribeToEvent("notification:settled", (result) => useLastDesktopNotificationResult.setState({ result }));
   subscribeToEvent("core:state", ({ state }) => {
     useStore.setState({ isCoreRunning: state === "running" });
-    if (state === "running") void loadState();
+    if (state !== "running") return;
+    // The reason why the last process could not start no longer holds.
+    useStore.setState({ error: null });
+    void loadState();
   });
   await loadState();
   // At startup, open the Actions page of a cluster whose recovery run needs the operator's attention, if there is one.

@@ -61,6 +61,7 @@ test("names an older process that holds the data, and upgrades the data once tha
   await expect(page.getByText(`An older Evenkeel (process ${process.pid}`).first()).toBeVisible();
   older.release();
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible({ timeout: 40_000 });
+  await expect(page.getByText("An older Evenkeel")).toBeHidden();
   expect(readRecord(directory, "preferences")).toMatchObject({ colours: "dark" });
   await app.close();
 });
