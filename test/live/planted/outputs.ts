@@ -10,7 +10,7 @@ import { callTool } from "../../../main/app/cli/mcp/call-tool";
 import { tools } from "../../../main/app/cli/mcp/tools";
 import { loadSqlite } from "../../../main/base/store/sqlite-driver";
 
-const { DatabaseSync } = await loadSqlite();
+const { DatabaseSync } = loadSqlite();
 
 /** The requests that change something, or need the result of one that does. Every other request is an output. */
 export const changePattern =

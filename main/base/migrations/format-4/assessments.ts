@@ -36,7 +36,7 @@ function upgradeCluster(known: HistoryTables, cluster: string): void {
 
 /** Returns null for a garbled row, which stays as it is. */
 function readAssessment(known: HistoryTables, cluster: string, taken: number): Assessment | null {
-  const row = known.prepare("SELECT told FROM known WHERE cluster = ? AND taken = ?").get(cluster, taken);
+  const row: unknown = known.prepare("SELECT told FROM known WHERE cluster = ? AND taken = ?").get(cluster, taken);
   try {
     const text = inflateRawSync((row as { told: Uint8Array }).told).toString();
     return assessmentSchema.safeParse(JSON.parse(text)).data ?? null;

@@ -8,7 +8,7 @@ import { buildLagAssessment } from "./bare-assessments";
 import { loadSqlite } from "../../../../main/base/store/sqlite-driver";
 import { openHistoryStore } from "../../../support/stores";
 
-const { DatabaseSync } = await loadSqlite();
+const { DatabaseSync } = loadSqlite();
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const start = Date.UTC(2026, 0, 1);

@@ -10,7 +10,7 @@ import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./bare-assessments
 import { loadSqlite } from "../../../../main/base/store/sqlite-driver";
 import { openHistoryStore } from "../../../support/stores";
 
-const { DatabaseSync } = await loadSqlite();
+const { DatabaseSync } = loadSqlite();
 
 const hourMs = 3_600_000;
 const start = 1_700_000_000_000 - (1_700_000_000_000 % 600_000);

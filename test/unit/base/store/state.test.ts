@@ -78,7 +78,7 @@ describe.skipIf(!canMount)("on a full disk", () => {
       const next = [`${freePages}`.repeat(9_000)];
       await app.write(next).then(
         () => (now = next),
-        ({ kind }) => (refusedCount += Number(kind === "unwritable")),
+        (error: unknown) => (refusedCount += Number(error.kind === "unwritable")),
       );
       await turn();
       expect([app.read(), open(disk).read()]).toEqual([now, now]);
