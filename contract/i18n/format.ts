@@ -113,6 +113,11 @@ function formatTimeOfDay(value: number, language: Language, timeZone = "UTC"): s
   return getDateFormat(language, { hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZone }).format(value);
 }
 
+function formatClockTime(value: number, language: Language, timeZone = "UTC"): string {
+  if (toValidDate(value) === null) return formatInstant(value, language);
+  return getDateFormat(language, { timeStyle: "medium", hourCycle: "h23", timeZone }).format(value);
+}
+
 function formatRatio(value: number, language: Language): string {
   return Number.isFinite(value)
     ? `${formatDecimal(value * 100, language, value < 0.1 ? 1 : 0)}%`
@@ -130,6 +135,7 @@ export const placeholderFormatters: Readonly<
   duration: formatDurationMs,
   instant: formatInstant,
   time: formatTimeOfDay,
+  clock: formatClockTime,
   perSecond: (value, language) => `${formatDecimal(value, language, 1)}/s`,
 };
 

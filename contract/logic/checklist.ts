@@ -22,13 +22,13 @@ import {
   mayBeOutage,
   strandedWritesCode,
 } from "./findings";
-import { maxAftermathMs } from "./outages";
 import { isAwaitingAcknowledgement } from "./run-caveat";
 import { endsServer } from "./run-effects";
 import { findSavedWrites } from "./saved-writes";
 import { findClientRedirect, hasChangedLeader } from "./statements/client-redirect";
 import { isWayBack } from "./suggested-actions";
 import { hasFindingTrait, hasRecoveryTrait, hasRoleTrait, isSharedMessage } from "./traits";
+import { maxAftermathMs } from "./history/outages";
 
 /** The run decides which steps there are, so they keep their places. Polls and later runs change only their states. */
 export interface ChecklistStep {

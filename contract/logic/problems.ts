@@ -7,6 +7,7 @@ import type { Problem } from "../model/problem";
 import { getDiagnosis, quoteCause } from "./diagnoses";
 import { getShortFindingMessage, identifyFinding, isProbablyDown, isSameFinding, mayBeOutage } from "./findings";
 import { hasFindingTrait, hasTrait } from "./traits";
+import { isServed } from "./service";
 
 /** A problem with its findings in place of their identities. */
 export interface OpenProblem extends Omit<Problem, "root" | "symptoms" | "headline"> {
@@ -35,7 +36,7 @@ export function findProblem({ problems = [] }: Pick<Assessment, "problems">, roo
 /** Returns true if clients are refused or may be, or if the cluster is critical for a reason that lasts. */
 export function isDisruption({ level, service, headline }: OpenProblem): boolean {
   if (level === "watch" || hasFindingTrait(headline, "past-event")) return false;
-  return mayBeOutage(headline) || service !== "all";
+  return mayBeOutage(headline) || !isServed(service);
 }
 
 /** Returns the work that explains every disruption, null if some is unexplained, and undefined if there is none. */
@@ -56,6 +57,7 @@ export function describeClients(
   if (service === "none") return createMessage(`problem/clients.${lack}`);
   if (isProbablyDown(root)) return createMessage(`problem/clients.probably-${lack}`);
   if (service === "part") return createMessage("problem/clients.some");
+  if (service === "slow") return createMessage("problem/clients.slow");
   return service === "unknown" && mayBeOutage(root) ? createMessage("problem/clients.unknown") : null;
 }
 

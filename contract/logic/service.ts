@@ -1,23 +1,68 @@
 // What clients get from a cluster. Availability counts this, and not the level.
 import type { Assessment } from "../model/assessment";
-import type { Finding, MemberHealthAndMetrics, Service } from "../model/health";
+import type { FeltTime, Finding, MemberHealthAndMetrics, Service } from "../model/health";
 import { leadsTo } from "./consequences";
 import { hasFindingTrait, hasRoleTrait } from "./traits";
 
+/** Returns true if the finding makes clients fail or wait. */
 export function refusesClients(finding: Finding): boolean {
   return leadsTo(finding, "clients-refused now", "some-clients-refused now");
 }
 
-type Poll = Pick<Assessment, "findings" | "setAside" | "members" | "takenAt" | "clientCheck">;
+type Poll = Pick<Assessment, "findings" | "setAside" | "members" | "takenAt" | "clientCheck" | "lostWork">;
 
 /** Every engine gives up on a silent server within this time by default. One that it keeps for longer answers it. */
 export const maxAwaitedMs = 120_000;
 
+const servicesBestFirst: readonly Service[] = ["all", "slow", "unknown", "part", "none"];
+
+/** A partial outage is not uptime, and slowness is. */
+export function isDowntime({ service }: { readonly service: Service }): boolean {
+  return service === "none" || service === "part";
+}
+
+export function isServed(service: Service): boolean {
+  return service === "all" || service === "slow";
+}
+
+export function getWorseService(one: Service, other: Service): Service {
+  return servicesBestFirst.indexOf(one) > servicesBestFirst.indexOf(other) ? one : other;
+}
+
+/** Returns what clients get now. */
 export function judgeService(poll: Poll): Service {
+  const isWorkLost = poll.lostWork?.some(({ untilMs }) => untilMs === null) === true && !isServiceMeasured(poll);
+  return isWorkLost ? "none" : judgeFindings(poll, listRefusals(poll));
+}
+
+/** Returns what the servers' states show. The history gets the rest from `listFeltTimes`, with its own times. */
+export function judgePolledService(poll: Poll): Service {
+  const states = listRefusals(poll).filter(({ felt }) => felt === undefined);
+  return judgeFindings(poll, states);
+}
+
+/** Lists what the servers' counters and logs show of the clients' present and recent trouble. */
+export function listFeltTimes(poll: Poll): readonly (FeltTime & { readonly service: Service })[] {
+  const ofFindings = listRefusals(poll).flatMap((one) => {
+    if (one.felt === undefined) return [];
+    // A finding refuses all clients only for as long as their work is lost, which has times of its own.
+    return { ...one.felt, service: hasFindingTrait(one, "slowness") ? ("slow" as const) : ("part" as const) };
+  });
+  return [...ofFindings, ...(poll.lostWork ?? []).map((one) => ({ ...one, service: "none" as const }))];
+}
+
+function judgeFindings(poll: Poll, refusals: readonly Finding[]): Service {
   const { failure = null } = poll.clientCheck?.canary ?? {};
-  if (isServiceMeasured(poll)) return failure?.service ?? "all";
-  const inferred = inferService(poll);
-  return failure === null || inferred === "none" ? inferred : failure.service;
+  const isSlow = refusals.some((one) => getServiceOf(one) === "slow");
+  if (isServiceMeasured(poll)) return failure?.service ?? (isSlow ? "slow" : "all");
+  return getWorseService(inferService(poll, refusals), failure?.service ?? "all");
+}
+
+function getServiceOf(finding: Finding): Service {
+  const isWhole = leadsTo(finding, "clients-refused now");
+  if (hasFindingTrait(finding, "slowness") && !isWhole) return "slow";
+  if (finding.level === "unknown") return "unknown";
+  return isWhole ? "none" : "part";
 }
 
 /** A canary feels a lost leader or quorum as every client does. It does not feel a refused account, or another table's fault. */
@@ -28,7 +73,7 @@ export function isServiceMeasured(poll: Poll): boolean {
 }
 
 function isFeltByCanary(finding: Finding): boolean {
-  if (hasFindingTrait(finding, "interruption")) return true;
+  if (hasFindingTrait(finding, "interruption") || getServiceOf(finding) === "slow") return true;
   return finding.causedBy != null && hasFindingTrait(finding, "measured");
 }
 
@@ -40,15 +85,15 @@ function listRefusals({ findings, setAside }: Poll): readonly Finding[] {
   return [...findings, ...setAside].filter((one) => one.level !== "watch" && refusesClients(one));
 }
 
-function inferService(poll: Poll): Service {
+function inferService(poll: Poll, refusals: readonly Finding[]): Service {
+  return refusals.map(getServiceOf).reduce(getWorseService, inferFromServers(poll));
+}
+
+function inferFromServers(poll: Poll): Service {
   const { members } = poll;
-  const refusals = listRefusals(poll);
-  const confirmed = refusals.filter(({ level }) => level !== "unknown");
-  if (confirmed.some((one) => leadsTo(one, "clients-refused now"))) return "none";
-  if (confirmed.length > 0) return "part";
   if (members.some((one) => one.isAwaited === true && (hasRoleTrait(one, "stopped") || hasRoleTrait(one, "hung"))))
     return "part";
-  if (refusals.length > 0 || members.some((one) => isAwaitedUnread(one) && isNewlyUnread(one, poll))) return "unknown";
+  if (members.some((one) => isAwaitedUnread(one) && isNewlyUnread(one, poll))) return "unknown";
   return members.some((one) => one.role.state === "known" && !hasRoleTrait(one, "stopped")) ? "all" : "unknown";
 }
 

@@ -19,6 +19,8 @@ export interface FindingTimeSpan extends TimeInterval {
   readonly end: EventActivePeriod["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
+  /** When it stood. Their sum is its length. */
+  readonly episodes: TimeInterval[];
 }
 
 /** What the polls made of a finding over its whole span. Each is set only if it held throughout. */
@@ -72,7 +74,8 @@ export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): 
     const own = spans.get(key) ?? [];
     spans.set(key, own);
     const last = own.at(-1);
-    const next = { ...episode, finding, ...readVerdict(told) };
+    const stood = { fromMs: episode.fromMs, untilMs: episode.untilMs };
+    const next = { ...episode, finding, episodes: [stood], ...readVerdict(told) };
     if (last === undefined || episode.fromMs - last.untilMs > spanMergeGapMs) own.push({ ...next, times: 1 });
     else own[own.length - 1] = mergeSpans(last, { ...next, times: episode.fromMs > last.untilMs ? 1 : 0 });
   }
@@ -97,9 +100,16 @@ function mergeSpans(one: JudgedSpan, next: JudgedSpan): JudgedSpan {
     finding: isWorse ? keepWorstReading(next.finding, one.finding) : keepWorstReading(one.finding, next.finding),
     ...(worsenedMs !== undefined && { worsenedMs }),
     times: one.times + next.times,
+    episodes: next.times > 0 ? [...one.episodes, ...next.episodes] : extendLast(one.episodes, next.untilMs),
     wasSymptom: one.wasSymptom && next.wasSymptom,
     wasExplainedByRun: [one, next].some(isByRun) && [one, next].every((part) => isByRun(part) || part.wasSymptom),
   };
+}
+
+function extendLast(episodes: readonly TimeInterval[], untilMs: number): TimeInterval[] {
+  return episodes.map((one, at) =>
+    at === episodes.length - 1 ? { ...one, untilMs: Math.max(one.untilMs, untilMs) } : one,
+  );
 }
 
 /**

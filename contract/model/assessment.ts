@@ -7,7 +7,13 @@ import { clusterLoadDistributionSchema, runningTransferProgressSchema } from "./
 import { clientCheckSchema } from "./client-check";
 import { clusterConsistencyReportSchema } from "./consistency";
 import { evidenceSchema, metricUnitSchema } from "./metric";
-import { findingSchema, healthLevelSchema, memberHealthAndMetricsSchema, hostHealthAndMetricsSchema } from "./health";
+import {
+  feltTimeSchema,
+  findingSchema,
+  healthLevelSchema,
+  memberHealthAndMetricsSchema,
+  hostHealthAndMetricsSchema,
+} from "./health";
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";
 import { problemSchema } from "./problem";
@@ -71,6 +77,8 @@ export const assessmentSchema = z.object({
   importantJobs: z.array(importantJobStatusSchema).optional(),
   /** Absent if the cluster is not saved yet, or an earlier version polled. */
   clientCheck: clientCheckSchema.optional(),
+  /** The present or recent times in which a fault stopped the usual work. Absent if there are none. */
+  lostWork: z.array(feltTimeSchema).optional(),
   /** Set if the polls would not notice that the stored data has gone backwards. */
   isLossUnmeasured: z.literal(true).optional(),
   tolerances: z.array(faultToleranceSchema),

@@ -13,9 +13,25 @@ import { traitsSchema } from "./traits";
 export const healthLevelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
 export type HealthLevel = z.infer<typeof healthLevelSchema>;
 
-/** How much of its service a cluster gives to clients. */
-export const serviceSchema = z.enum(["all", "part", "none", "unknown"]);
+/** What a cluster's clients get: all are served, they are served slowly, some are refused, or all are. */
+export const serviceSchema = z.enum(["all", "slow", "part", "none", "unknown"]);
 export type Service = z.infer<typeof serviceSchema>;
+
+/** The two readings between which something happened. */
+export const timeRangeSchema = z.object({ earliestMs: z.number(), latestMs: z.number() });
+export type TimeRange = z.infer<typeof timeRangeSchema>;
+
+/** When clients felt a fault, by a server's counters or its log. `untilMs` is null while they still do. */
+export const feltTimeSchema = z.object({
+  basis: z.enum(["counters", "log"]),
+  fromMs: z.number(),
+  untilMs: z.number().nullable(),
+  fromRange: timeRangeSchema.optional(),
+  untilRange: timeRangeSchema.optional(),
+  /** The newest line, if a log is the basis. */
+  lastLineMs: z.number().optional(),
+});
+export type FeltTime = z.infer<typeof feltTimeSchema>;
 
 /** A finding code has the form `<engine>/<Problem>`, for example `postgresql/NoPrimary`. */
 export const findingCodeSchema = z.custom<`${string}/${string}`>(
@@ -82,6 +98,8 @@ export const findingSchema = z.object({
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),
+  /** For a finding that opens and ends later than clients feel it. The record of service takes these times instead. */
+  felt: feltTimeSchema.optional(),
   /** The finding whose symptom this is, or null for the root of a problem. Absent until the problems are built. */
   causedBy: findingIdentitySchema.nullable().optional(),
   /** The code of the cause, if this finding says nothing beyond it. Scripts get every finding that has none. */

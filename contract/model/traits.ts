@@ -24,6 +24,8 @@ export type FindingTrait =
   | "rejoining"
   /** Says how clients have fared over the last minute, and not why. It outlasts its cause by that long. */
   | "measured"
+  /** The clients that it affects wait longer, but get their answers. That is no downtime. */
+  | "slowness"
   /** It holds for the whole cluster, whichever server reported it, as a limit or an alarm does. */
   | "whole-cluster"
   /** About something that has happened. However grave it is, it is no downtime. */

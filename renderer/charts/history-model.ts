@@ -1,9 +1,9 @@
-import type { HealthLevel } from "../../contract/model/health";
 import {
   healthLevelsBestFirst,
   type MetricHistory,
   type MetricMinMeanMaxPoint,
 } from "../../contract/model/history/metric-history";
+import type { HealthSpan } from "../../contract/logic/history/health-spans";
 
 export interface TimeSpan {
   readonly fromMs: number;
@@ -53,17 +53,13 @@ export function getChartTimeSpan(history: MetricHistory, level: string, spanMs: 
   return { fromMs: Math.max(untilMs - spanMs, Math.min(first, untilMs - minChartSpanMs)), untilMs };
 }
 
-export interface HealthLevelSpan extends TimeSpan {
-  readonly level: HealthLevel;
-}
-
 /** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
 export function buildHealthLevelSpans(
   points: readonly MetricMinMeanMaxPoint[],
   stepMs: number,
   gapMs: number,
-): readonly HealthLevelSpan[] {
-  const spans: HealthLevelSpan[] = [];
+): readonly HealthSpan[] {
+  const spans: HealthSpan[] = [];
   for (const { atMs, high } of points) {
     const level = healthLevelsBestFirst[high] ?? "unknown";
     const last = spans.at(-1);

@@ -1,9 +1,8 @@
 import { memo, type ReactElement } from "react";
-import type { HealthLevel } from "../../contract/model/health";
 import { useTranslator } from "../i18n/translator";
 import { useDailyHealth, type DailyHealth } from "../state/daily-health";
 import { formatDurationInLargestUnit } from "../charts/time-model";
-import type { HealthLevelSpan } from "../charts/history-model";
+import type { HealthSpan, StripColour } from "../../contract/logic/history/health-spans";
 
 const width = 76;
 
@@ -59,13 +58,14 @@ export function HealthLevelStrip({ fullSpan, spans, width, height }: LevelStripP
 }
 
 /** Returns the minimum width in pixels of a segment of the health strip, so that brief problems stay visible. */
-function getMinSpanWidth({ level }: HealthLevelSpan): number {
+function getMinSpanWidth({ level }: HealthSpan): number {
   return level === "ok" ? 0 : 2;
 }
 
-const levelFills: Readonly<Record<HealthLevel, string>> = {
+const levelFills: Readonly<Record<StripColour, string>> = {
   ok: "var(--ok-quiet)",
   watch: "var(--watch)",
+  slow: "var(--slow)",
   degraded: "var(--degraded)",
   critical: "var(--critical)",
   unknown: "var(--line2)",

@@ -2,7 +2,8 @@ import { useEffect } from "react";
 import { create } from "zustand";
 import { buildSeriesId } from "../../contract/model/history/metric-history";
 import { request } from "../api";
-import { buildHealthLevelSpans, type HealthLevelSpan, type TimeSpan } from "../charts/history-model";
+import { buildHealthLevelSpans, type TimeSpan } from "../charts/history-model";
+import type { HealthSpan } from "../../contract/logic/history/health-spans";
 
 /**
  * A cluster's health levels over the last 24 hours, as time spans. A gap between spans means that the cluster was not
@@ -10,7 +11,7 @@ import { buildHealthLevelSpans, type HealthLevelSpan, type TimeSpan } from "../c
  */
 export interface DailyHealth {
   readonly fullSpan: TimeSpan;
-  readonly spans: readonly HealthLevelSpan[];
+  readonly spans: readonly HealthSpan[];
 }
 
 const dayMs = 86_400_000;

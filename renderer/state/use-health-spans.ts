@@ -1,8 +1,8 @@
 import { useMemo } from "react";
-import { listHealthSpans, type HealthSpan } from "../../contract/logic/health-spans";
 import type { EventHistory, TimeInterval } from "../../contract/model/history/event-history";
-import { summarizePeriod } from "../../contract/model/history/period";
 import { useStore } from "./store";
+import { listHealthSpans, type HealthSpan } from "../../contract/logic/history/health-spans";
+import { buildServiceRecord } from "../../contract/logic/history/service-record";
 
 /** Returns the colours of a cluster's strip within `shown`, from the same record as its incidents and reports. */
 export function useHealthSpans(
@@ -13,7 +13,7 @@ export function useHealthSpans(
   const runs = useStore((state) => state.runs);
   const spans = useMemo(() => {
     const own = Object.values(runs).filter((run) => run.clusterId === clusterId);
-    return history === null ? [] : listHealthSpans(summarizePeriod(history, own));
+    return history === null ? [] : listHealthSpans(buildServiceRecord(history, own).intervals);
   }, [clusterId, history, runs]);
   return shown === null ? [] : spans.filter(({ fromMs, untilMs }) => untilMs > shown.fromMs && fromMs < shown.untilMs);
 }

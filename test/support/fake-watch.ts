@@ -1,5 +1,4 @@
 // Runs recorded states through what `watch` does after a poll, on a clock that the test moves.
-import { listClusterOutages } from "../../contract/logic/outages";
 import { withChanges } from "../../contract/logic/with-changes";
 import { alertChannelDefaults } from "../../contract/model/alerts";
 import { updateEpisodes } from "../../main/reporting/alerts/flapping";
@@ -17,6 +16,7 @@ import { updateMonitoringPeriod } from "../../main/base/store/monitoring-period"
 import { buildCaseCluster, getCaseEngine, getCaseName } from "../../tools/gallery/recorded-fleet";
 import { readCase, replayCase } from "../../tools/record/case";
 import { pollMembers } from "../../tools/record/evaluate-case";
+import { listClusterOutages } from "../../contract/logic/history/outages";
 
 export const startMs = 1_800_000_000_000;
 const pollIntervalMs = 5_000;

@@ -2,6 +2,7 @@
 import type { RunRecord } from "../../contract/model/recovery";
 import type { LabConsole } from "../lab/console";
 import type { AcknowledgedWrite } from "./writes";
+import type { EventHistory } from "../../contract/model/history/event-history";
 
 export async function readEvenkeelState(evenkeel: LabConsole) {
   const { clusterId, findings, recoveries } = await evenkeel.read();
@@ -34,4 +35,11 @@ export function describeWrites(writes: readonly AcknowledgedWrite[]): readonly s
     ({ first, last, count }) =>
       `${first.host}: ${count} writes, IDs ${first.id} to ${last.id}, ${formatTime(first.acknowledgedAt)} to ${formatTime(last.acknowledgedAt)}`,
   );
+}
+
+export function describeHistory({ episodes, fromMs }: EventHistory): readonly string[] {
+  return episodes.map(({ told, ...span }) => {
+    const what = told.kind === "finding" ? told.finding.code : JSON.stringify(told);
+    return `${span.fromMs - fromMs} to ${span.untilMs - fromMs} ms: ${what}`;
+  });
 }

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { findingSchema, healthLevelSchema, serviceSchema } from "../health";
+import { feltTimeSchema, findingSchema, healthLevelSchema, serviceSchema } from "../health";
 import { logPatternMatchSchema } from "../logs";
 import { messageSchema } from "../../i18n/message";
 import { traitsSchema } from "../traits";
 
-/** For an event that can begin an incident: the last poll before it, if monitoring had no gap. */
+/** For an event that can begin or end an incident: when the last poll before it began, if monitoring had no gap. */
 const previousPollMs = z.number().optional();
 
 /** One entry in a cluster's history: a health level, a detected problem, a server's role or a log line. */
@@ -12,7 +12,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("level"),
     level: healthLevelSchema,
-    /** If absent, it follows from the level. */
+    /** What the servers' states show. If absent, it follows from the level. */
     service: serviceSchema.optional(),
     /** Set while the cluster counted on a server that could not be read. */
     awaitsUnread: z.literal(true).optional(),
@@ -22,6 +22,8 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     isUnplanned: z.literal(true).optional(),
     /** Set while a canary wrote, and would have felt whatever refused clients. Its pauses then replace `service`. */
     isMeasured: z.literal(true).optional(),
+    /** Set if only findings with times of their own made the level critical. */
+    outlastsEffect: z.literal(true).optional(),
     previousPollMs,
   }),
   /**
@@ -42,8 +44,11 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     roleTraits: traitsSchema.optional(),
     previousPollMs,
   }),
-  /** No write of the canary was acknowledged. Unlike the others, these times do not depend on the polls. */
-  z.object({ kind: z.literal("pause"), service: serviceSchema }),
+  /** Clients were refused or slow, at times that do not depend on the polls. Without a `basis`, a canary measured them. */
+  feltTimeSchema
+    .pick({ basis: true, fromRange: true, untilRange: true })
+    .partial()
+    .extend({ kind: z.literal("pause"), service: serviceSchema }),
   /** A running setting or a version was found to have changed. */
   z.object({ kind: z.literal("configuration"), member: z.string(), message: messageSchema }),
   /**

@@ -6,6 +6,7 @@ import { metricUnitSchema } from "../metric";
 import { lossComparisonSchema } from "../plan-effects";
 import { timeIntervalSchema } from "./event-history";
 import { metricHistorySchema } from "./metric-history";
+import { lengthRangeSchema } from "./service-record";
 
 /** The UTC time of detection and a digest of the first cluster's ID, such as `20260412-022317-9f3a`. */
 export const incidentIdSchema = z.string().max(64);
@@ -24,17 +25,19 @@ export const incidentSummarySchema = z.object({
   state: z.enum(["ongoing", "resolved", "unwatched"]),
   /**
    * `probable`: the outage could not be confirmed. `partial`: some clients were refused, but the cluster was not critical.
-   * `takeover`: a failed leader was replaced between two polls.
+   * `slow`: none was refused. `takeover`: a failed leader was replaced between two polls.
    */
-  severity: z.enum(["critical", "probable", "partial", "takeover"]),
-  /** The first sign in a log after the last good poll, or else that poll, or else the first suspicion. */
-  began: z.object({ atMs: z.number(), source: z.enum(["log", "finding", "poll"]) }).nullable(),
+  severity: z.enum(["critical", "probable", "partial", "slow", "takeover"]),
+  /** What a canary or the counters measured, or else the first sign in a log, the last good poll or the first suspicion. */
+  began: z.object({ atMs: z.number(), source: z.enum(["measured", "log", "finding", "poll"]) }).nullable(),
   detectedMs: z.number(),
   actedMs: z.number().nullable(),
   /** The end of the incident or, if it has none, the last poll that showed it. */
   untilMs: z.number(),
   /** From `getIncidentLengthMs`, for the first cluster. */
-  lengthMs: z.number().optional(),
+  lengthMs: z.number(),
+  /** Absent unless clients were refused, and the readings before and after that are known. */
+  lengthRange: lengthRangeSchema.optional(),
   runIds: z.array(z.string()),
 });
 export type IncidentSummary = z.infer<typeof incidentSummarySchema>;
@@ -108,7 +111,7 @@ export type IncidentTask = z.infer<typeof taskSchema>;
 const chartsSchema = z.object({
   window: timeIntervalSchema,
   /** The times that the incident's length counts. */
-  outages: z.array(timeIntervalSchema).optional(),
+  outages: z.array(timeIntervalSchema),
   history: metricHistorySchema,
   specs: z.array(
     z.object({
@@ -125,6 +128,8 @@ export type IncidentCharts = z.infer<typeof chartsSchema>;
 /** Everything that the page, the exports and the CLI show of an incident. */
 export const incidentDetailsSchema = incidentSummarySchema.extend({
   milestones: z.array(z.object({ label: z.string(), atMs: z.number().nullable(), note: messageSchema })),
+  /** What clients got, with the evidence for each episode. */
+  service: z.array(entrySchema),
   causes: z.array(statementSchema),
   logLines: z.array(incidentLogLineSchema),
   changes: z.array(entrySchema),

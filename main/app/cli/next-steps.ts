@@ -1,7 +1,6 @@
 // What the command line recommends: checked suggestions, and the checklist after a change of leader.
 import { createMessage } from "../../../contract/i18n/message";
 import { findChecklistRun, listChecklist } from "../../../contract/logic/checklist";
-import { maxAftermathMs } from "../../../contract/logic/outages";
 import { needsReview } from "../../../contract/logic/run-caveat";
 import { findClientRedirect, isRedirectConfirmed } from "../../../contract/logic/statements/client-redirect";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -12,6 +11,7 @@ import { joinSentences, sendCoreRequest, type CommandContext } from "./context";
 import { isKnownMessageCode } from "./output";
 import { readRuns } from "./read-runs";
 import { shortenRunId, stripEnginePrefix } from "./run-text";
+import { maxAftermathMs } from "../../../contract/logic/history/outages";
 
 export function formatRecoverCommand(
   cluster: string,

@@ -230,7 +230,7 @@ function prepare(database: HistoryTables): OpenDatabase {
       "INSERT INTO watch (cluster, began, seen, gap) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET seen = excluded.seen, gap = excluded.gap",
     ),
     keepEpisode: database.prepare(
-      "INSERT INTO episode (cluster, began, key, watch, ended, told) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET ended = excluded.ended, told = iif(key LIKE 'finding %', excluded.told, told)",
+      "INSERT INTO episode (cluster, began, key, watch, ended, told) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET ended = excluded.ended, told = iif(key LIKE 'log %', told, excluded.told)",
     ),
     keepDay: database.prepare("INSERT INTO day (day) VALUES (?) ON CONFLICT DO NOTHING"),
   };

@@ -6,7 +6,6 @@ import type { HealthLevel } from "../../../contract/model/health";
 import { getServiceLevel, isProbablyDown } from "../../../contract/logic/findings";
 import { findPlannedWork } from "../../../contract/logic/problems";
 import { judgeService } from "../../../contract/logic/service";
-import { isDowntime } from "../../../contract/logic/service-history";
 import { buildLimitSeriesId, computeUsedRatio } from "../../../contract/logic/limits";
 import {
   type KeySeries,
@@ -18,6 +17,7 @@ import {
 } from "../../../contract/logic/statements/key-metrics";
 import { summarizeBackups } from "../../../contract/logic/statements/last-backup";
 import { listSinglePointsOfFailure } from "../../../contract/model/tolerance";
+import { chooseColour } from "../../../contract/logic/history/health-spans";
 
 /**
  * Returns every numeric metric of an assessment, keyed by series ID. Missing values are omitted, so that they appear as
@@ -55,10 +55,15 @@ export function extractMetricSamples(assessment: Assessment): ReadonlyMap<string
 
 /** Fleet's strips are drawn from these samples, so they follow `listHealthSpans` as far as one poll can tell. */
 function rateSample(assessment: Assessment): HealthLevel {
-  const level = assessment.findings.some(isProbablyDown) ? "critical" : getServiceLevel(assessment);
-  if (level !== "critical" && !isDowntime({ service: judgeService(assessment) })) return level;
-  if (findPlannedWork(assessment)) return "watch";
-  return level === "critical" ? level : "degraded";
+  const level = getServiceLevel(assessment);
+  const basis = assessment.findings.some(isProbablyDown) ? "suspicion" : "polls";
+  const colour = chooseColour({
+    level,
+    basis,
+    service: judgeService(assessment),
+    plannedWork: findPlannedWork(assessment),
+  });
+  return colour === "slow" ? "degraded" : colour;
 }
 
 export function listKeySeries(assessment: Assessment): readonly KeySeries[] {

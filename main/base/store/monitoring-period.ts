@@ -6,7 +6,13 @@ import { hasFindingTrait, hasRoleTrait } from "../../../contract/logic/traits";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import type { LogLine } from "../../../contract/model/logs";
 import type { HistoryEvent } from "../../../contract/model/history/event-history";
-import { isAwaitedUnread, isServiceMeasured, judgeService } from "../../../contract/logic/service";
+import {
+  isAwaitedUnread,
+  isServed,
+  isServiceMeasured,
+  judgePolledService,
+  listFeltTimes,
+} from "../../../contract/logic/service";
 import { findPlannedWork, listProblems } from "../../../contract/logic/problems";
 
 /**
@@ -18,6 +24,8 @@ export interface MonitoringPeriod {
   readonly fromMs: number;
   /** The time of the latest poll. */
   readonly seenMs: number;
+  /** When that poll began. What it showed was read then, although a silent host can delay its end by seconds. */
+  readonly readMs?: number;
   /** Polls further apart than this leave a gap in monitoring and start a new period. */
   readonly gapMs: number;
   readonly open: ReadonlyMap<string, EventIntervalRow>;
@@ -81,7 +89,8 @@ export function updateMonitoringPeriod(
   const amended: EventIntervalRow[] = [];
   for (const [key, one] of shown) {
     const ongoing = ongoingPeriod?.open.get(key);
-    const told = ongoingPeriod === null ? one.told : addPreviousPoll(one.told, ongoingPeriod.seenMs);
+    const told =
+      ongoingPeriod === null ? one.told : addPreviousPoll(one.told, ongoingPeriod.readMs ?? ongoingPeriod.seenMs);
     const started = {
       clusterId,
       watchMs: fromMs,
@@ -95,15 +104,34 @@ export function updateMonitoringPeriod(
     if (ongoing === undefined) changed.push(row);
     else if (row !== ongoing) amended.push(row);
   }
+  for (const row of listFeltRows(assessment, fromMs)) {
+    const key = `${row.key} ${row.fromMs}`;
+    if (ongoingPeriod?.open.get(key)?.overMs !== row.overMs) amended.push(row);
+    open.set(key, row);
+  }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
   for (const [key, row] of ongoingPeriod?.open ?? [])
     // End the events that this poll no longer shows. A problem ends at the time of this poll. A health level or role
     // ends when the new health level began, so that a failed primary is not recorded as the primary while its failure
     // was being confirmed.
-    if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
+    if (!open.has(key) && row.overMs === null)
+      changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
   // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
   const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));
-  return { watch: { clusterId, fromMs, seenMs: takenAt, gapMs, open }, changed, amended };
+  const readMs = Math.round(takenAt - assessment.tookMs);
+  return { watch: { clusterId, fromMs, seenMs: takenAt, readMs, gapMs, open }, changed, amended };
+}
+
+/** What the counters and logs show has times of its own, which a later poll can correct. */
+function listFeltRows(assessment: Assessment, watchMs: number): readonly EventIntervalRow[] {
+  return listFeltTimes(assessment).map(({ service, basis, fromMs, untilMs, fromRange, untilRange }) => ({
+    clusterId: assessment.clusterId,
+    watchMs,
+    key: `pause ${service} ${basis}`,
+    fromMs: Math.max(watchMs, Math.round(fromMs)),
+    overMs: untilMs === null ? null : Math.max(watchMs, Math.round(untilMs)),
+    told: { kind: "pause", service, basis, ...(fromRange && { fromRange }), ...(untilRange && { untilRange }) },
+  }));
 }
 
 /** A new event starts when its state was first seen, if that was after the previous poll, and otherwise with this poll. */
@@ -120,7 +148,7 @@ function findStartMs(
 }
 
 function mayInterruptService(told: HistoryEvent): boolean {
-  if (told.kind === "level") return told.service !== "all";
+  if (told.kind === "level") return !isServed(told.service ?? "all");
   return told.kind === "finding" && told.finding.mayBeCritical === true;
 }
 
@@ -166,26 +194,33 @@ function addExit(row: EventIntervalRow, now: HistoryEvent): EventIntervalRow {
 }
 
 function addPreviousPoll(told: HistoryEvent, previousPollMs: number): HistoryEvent {
-  const canBeginIncident =
-    (told.kind === "level" && (told.level === "critical" || told.service !== "all")) ||
+  const canBoundIncident =
+    told.kind === "level" ||
     (told.kind === "finding" && (told.finding.mayBeCritical === true || isServerFailure(told.finding))) ||
     (told.kind === "finding" && hasFindingTrait(told.finding, "past-event")) ||
     (told.kind === "role" && hasRoleTrait(told, "leads"));
-  return canBeginIncident ? { ...told, previousPollMs } : told;
+  return canBoundIncident ? { ...told, previousPollMs } : told;
 }
 
 /** An event is a state of the first poll after `previousPollMs` only, although it is shown for longer. */
 function listObservedStates(assessment: Assessment, previousPollMs: number): ReadonlyMap<string, ObservedState> {
   const { findings, events = [], members, takenAt } = assessment;
   const level = getServiceLevel(assessment);
-  const service = judgeService(assessment);
+  const service = judgePolledService(assessment);
   const plannedWork = findPlannedWork(assessment);
   const awaitsUnread = members.some(isAwaitedUnread);
   const isMeasured = isServiceMeasured(assessment);
-  const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
+  const worst = findings.filter((one) => one.level === level);
+  const outlastsEffect = level === "critical" && worst.length > 0 && worst.every(({ felt }) => felt !== undefined);
+  const marks = [
+    plannedWork && " planned",
+    awaitsUnread && " awaiting",
+    isMeasured && " measured",
+    outlastsEffect && " felt",
+  ];
   const shown = new Map<string, ObservedState>([
     [
-      `level ${level} ${service}${plannedWork ? " planned" : ""}${awaitsUnread ? " awaiting" : ""}${isMeasured ? " measured" : ""}`,
+      `level ${level} ${service}${marks.filter((one) => typeof one === "string").join("")}`,
       {
         told: {
           kind: "level",
@@ -195,8 +230,9 @@ function listObservedStates(assessment: Assessment, previousPollMs: number): Rea
           ...(plannedWork === null && { isUnplanned: true }),
           ...(awaitsUnread && { awaitsUnread }),
           ...(isMeasured && { isMeasured }),
+          ...(outlastsEffect && { outlastsEffect }),
         },
-        sinceMs: Math.min(takenAt, ...worst),
+        sinceMs: Math.min(takenAt, ...worst.map(({ firstSeenAt }) => firstSeenAt)),
       },
     ],
   ]);

@@ -1,6 +1,6 @@
 import type { Consequence } from "../../../contract/model/consequence";
 import type { EvidenceId } from "../../../contract/model/metric";
-import type { FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
+import type { FeltTime, FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
 import type { Breakdown } from "../../../contract/model/parts";
 import type { Measurements } from "../../../contract/model/thresholds";
@@ -66,6 +66,8 @@ export interface DetectedProblem {
   readonly consequences?: readonly Consequence[];
   /** What this occurrence has beyond the traits of its code. */
   readonly traits?: readonly FindingTrait[];
+  /** When clients felt it, if that differs from when the finding stands. */
+  readonly felt?: FeltTime;
   /** Set if clients cannot write now, but the level is below critical because that normally ends within seconds. */
   readonly isBriefOutage?: true;
   readonly unconfirmedReason?: never;

@@ -103,7 +103,12 @@ const own: EngineFindings<keyof typeof messages, MysqlSnapshot> = {
     consequences: ["start-fails now"],
     checks: exitChecks,
   },
-  "mysql/LockQueue": { level: "degraded", consequences: ["some-clients-refused now"], checks: "states-its-cause" },
+  "mysql/LockQueue": {
+    level: "degraded",
+    traits: ["slowness"],
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+  },
   "mysql/LogFormatsDiffer": { level: "watch", consequences: ["replication-stops on-leader-change"] },
   "mysql/MemberCutOff": {
     level: "degraded",

@@ -17,6 +17,7 @@ type RaisedElsewhere = Pick<FindingDeclaration<unknown>, "traits" | "thresholds"
 export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<unknown> | RaisedElsewhere>> = {
   "access/CanaryFails": { traits: ["interruption"], consequences: ["clients-refused now"], checks: [] },
   "access/CanaryUnusable": { consequences: [] },
+  "access/ClientsNotMoved": { consequences: ["clients-refused now"], checks: "states-its-cause" },
   "access/LeaderUnreachable": {
     consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["clients-refused now"] },
     checks: [checkClientPort],
@@ -53,7 +54,7 @@ export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<u
     checks: [checkClientErrors()],
   },
   "assess/RequestsRejected": { traits: ["measured"], consequences: [], checks: [] },
-  "assess/RequestsSlow": { traits: ["measured"], consequences: ["some-clients-refused now"], checks: [] },
+  "assess/RequestsSlow": { traits: ["measured", "slowness"], consequences: ["some-clients-refused now"], checks: [] },
   "assess/RollbacksRose": { traits: ["measured"], consequences: [] },
   "assess/ThroughputDropped": { consequences: [] },
   "assess/WritesFailing": { traits: ["measured"], consequences: [], checks: [] },

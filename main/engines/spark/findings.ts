@@ -37,6 +37,7 @@ const own: EngineFindings<keyof typeof messages, SparkSnapshot> = {
   },
   "spark/ApplicationWaits": {
     level: "degraded",
+    traits: ["slowness"],
     consequences: ["some-clients-refused now"],
     checks: [checkExecutorStart, stateDetail],
   },

@@ -22,6 +22,9 @@ import type { LogExcerpt } from "../../engines/api/investigation";
 import type { EngineMember } from "../../engines/api/member";
 import { createErrorLogReader } from "./error-log";
 import { readEarlierDays, readOrigins, readRecentPast } from "./past";
+import { type CountedFailures, dateFailures, failureMemoryMs } from "../assess/activity/failing-time";
+import { getFailedPerSecond } from "../assess/activity/calm";
+import type { FeltTime } from "../../../contract/model/health";
 
 export interface ActivityDeps {
   readonly store: ActivityHistory;
@@ -119,6 +122,8 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   /** The spans of the step that is not complete yet. */
   let pending: ActivitySpan[] = [];
   let latest: ActivitySpan[] = [];
+  let failures: readonly CountedFailures[] = [];
+  let failingTime: FeltTime | undefined;
   /** The last spans with a sample of the sessions. They outlast a gap. */
   let lastRead: { readonly spans: readonly ActivitySpan[]; readonly cpuCount: number | null } | null = null;
   let role: string | null = null;
@@ -177,10 +182,27 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
     if (measured.span !== null) {
       pending.push(measured.span);
       latest = takeLast([...latest, measured.span], rateWindowMs);
+      noteFailures(measured.span);
     }
     if (measured.span !== null && measured.span.sampledMs > 0)
       lastRead = { spans: latest, cpuCount: source.cpuCount ?? lastRead?.cpuCount ?? null };
     return changes;
+  }
+
+  function noteFailures(span: ActivitySpan): void {
+    const counted = {
+      fromMs: span.startMs,
+      untilMs: span.startMs + span.observedMs,
+      perSecond: getFailedPerSecond(span),
+    };
+    failures = [...failures.filter(({ untilMs }) => counted.untilMs - untilMs < failureMemoryMs), counted];
+  }
+
+  function followFailingTime(): FeltTime | undefined {
+    const { verdict, calm } = history;
+    const usualPerSecond = calm?.failedPerSecond ?? 0;
+    failingTime = verdict.failing && dateFailures(failures, { ...verdict.failing, usualPerSecond }, failingTime);
+    return failingTime;
   }
 
   async function completeStep(poll: ServerPoll): Promise<Change[]> {
@@ -220,7 +242,7 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
       history = { ...history, steps: [], episode: [], verdict: {}, unusualMs: 0 };
       [pending, latest] = [[], []];
     }
-    const stored = history.minutes;
+    const [stored, lastSpan] = [history.minutes, latest.at(-1)];
     const remember = (changes: readonly Change[]) => {
       const added = changes.map((change) => ({ ...change, member, atMs: nowMs }));
       history = addMarkers(history, added, nowMs);
@@ -237,7 +259,15 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
     const requests = sumBy(latest, (span) => span.requests ?? 0);
     const requestsPerSecond = latest.length === 0 ? null : (requests * 1_000) / getDurationMs(latest);
     const { verdict } = history;
-    const judged = { server, verdict, isRecurring: await checkRecurrence(), requestsPerSecond, recent: history };
+    const judged = {
+      server,
+      verdict,
+      isRecurring: await checkRecurrence(),
+      requestsPerSecond,
+      recent: history,
+      span: latest.at(-1) === lastSpan ? undefined : latest.at(-1),
+      failingTime: followFailingTime(),
+    };
     // A server that is known to be stopped has a role too.
     const isSilent = source.role === null && server.sessions?.kind !== "value";
     return isSilent && verdict.slow === undefined ? addLastReading(judged) : judged;

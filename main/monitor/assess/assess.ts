@@ -49,6 +49,7 @@ import { followFindings } from "./follow-findings";
 import { getHostLevel, getMemberLevel } from "./levels";
 import { assessRedundancy } from "./redundancy";
 import { gradeProblem, type ClusterThresholds } from "./thresholds";
+import { type LostWork, rateByLostWork } from "../service/findings";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -72,6 +73,7 @@ export interface AssessmentInput<
   readonly setupFindings?: readonly Finding[] | undefined;
   readonly activity?: readonly JudgedServer[] | undefined;
   readonly clientCheck?: ClientCheckStatus | undefined;
+  readonly lostWork?: LostWork | undefined;
   /** The members of the snapshot, if the caller has listed them already. */
   readonly entries?: readonly EngineMember[];
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
@@ -123,7 +125,7 @@ export function assessPoll<
   HP extends Probes,
   HS,
 >(input: AssessmentInput<F, P, S, HF, HP, HS>): Poll {
-  const { cluster, engine, host, takenAt } = input;
+  const { cluster, engine, host, takenAt, lostWork } = input;
   const snapshot = input.snapshot ?? engine.snapshot(input.members);
   const hosts = input.hostSnapshot ?? host.snapshot(input.hosts);
   const hostEntries = host.members(hosts);
@@ -190,7 +192,10 @@ export function assessPoll<
     ...evaluateRules(backupRules, input.backups ?? []),
     ...(input.jobs?.findings ?? []),
     ...(input.setupFindings ?? []),
-  ].map(declare);
+    ...(lostWork?.findings ?? []),
+  ]
+    .map(declare)
+    .map((one) => rateByLostWork(one, lostWork?.faults ?? [], input.previous?.findings ?? []));
   const found = [...reported, ...judgeClientCheck(input, reported, entries).map(declare)];
   const findings = followFindings(adviseClusterStart(found, engine, snapshot, entries.length), input);
   const level = getMostSevereLevel(findings);
@@ -225,6 +230,7 @@ export function assessPoll<
     ...(engine.backups && { backups: { tools: [...engine.backups.tools], sources: [...(input.backups ?? [])] } }),
     ...(input.jobs && { importantJobs: [...input.jobs.important] }),
     ...(input.clientCheck && { clientCheck: input.clientCheck }),
+    ...(lostWork !== undefined && lostWork.times.length > 0 && { lostWork: [...lostWork.times] }),
     ...(isLossUnmeasured(engine, snapshot, findings) && { isLossUnmeasured: true }),
     ...assessRedundancy(members, {
       counts: engine.tolerance(snapshot),
@@ -320,6 +326,7 @@ function evaluateRules<S>(
         subject: seen.subject,
         facts: params,
         ...(seen.threshold !== undefined && { threshold: seen.threshold }),
+        ...(seen.felt !== undefined && { felt: seen.felt }),
         ...(seen.traits !== undefined && { traits: [...seen.traits] }),
         ...(seen.consequences !== undefined && { consequences: [...seen.consequences] }),
         ...(seen.unconfirmedReason !== undefined && { reason: redactAll(seen.unconfirmedReason) }),

@@ -1,11 +1,13 @@
 // Turns the errors that have been raised into findings, one for all errors that began together.
 import { newLogErrorCode } from "../../../contract/logic/log-memory";
-import type { Finding } from "../../../contract/model/health";
+import type { FeltTime, Finding } from "../../../contract/model/health";
 import type { ErrorSeries, LogMemory } from "../../../contract/model/log-patterns";
+import { getLastMomentMs } from "./learn";
 
 interface RaisedError {
   readonly member: string;
   readonly series: ErrorSeries;
+  readonly readAtMs: number;
 }
 
 type Outbreak = [RaisedError, ...RaisedError[]];
@@ -14,11 +16,14 @@ type Outbreak = [RaisedError, ...RaisedError[]];
 const maxMemoryAgeMs = 10 * 60_000;
 const togetherMs = 120_000;
 const maxFindings = 5;
+const minSilenceMs = 10_000;
 
 export function listLogFindings(memories: readonly LogMemory[], nowMs: number): Finding[] {
   const raised = memories
     .filter(({ readAtMs }) => nowMs - readAtMs <= maxMemoryAgeMs)
-    .flatMap(({ member, errors }) => errors.flatMap((series) => (series.raised === null ? [] : [{ member, series }])));
+    .flatMap(({ member, errors, readAtMs }) =>
+      errors.flatMap((series) => (series.raised === null ? [] : [{ member, series, readAtMs }])),
+    );
   return groupIntoOutbreaks(raised.toSorted(compareErrors)).slice(0, maxFindings).map(describeOutbreak);
 }
 
@@ -72,10 +77,20 @@ function describeOutbreak(outbreak: Outbreak): Finding {
       advice: `${known ?? "logs/cause.new-error"}.remedy`,
     },
     consequences: isSevere ? ["some-clients-refused now"] : [],
+    felt: dateOutbreak(outbreak),
     evidence: [],
     firstSeenAt: 0,
     explainedBy: null,
   };
+}
+
+/** The finding waits for minutes of silence, because an error may return. Clients felt it only until its last line. */
+function dateOutbreak(outbreak: Outbreak): FeltTime {
+  const lastLineMs = Math.max(...outbreak.map(({ series }) => getLastMomentMs(series)));
+  const hasStopped = outbreak.every(
+    ({ series, readAtMs }) => readAtMs - getLastMomentMs(series) > Math.max(minSilenceMs, 2 * series.longestPauseMs),
+  );
+  return { basis: "log", fromMs: outbreak[0].series.onsetAtMs, untilMs: hasStopped ? lastLineMs : null, lastLineMs };
 }
 
 function describeClients(

@@ -3,11 +3,10 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { ClientCheckStatus } from "../../../contract/model/client-check";
 import type { Finding } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
-import type { TraitTable } from "../../../contract/model/traits";
 import type { JudgedServer } from "../assess/activity/findings";
 import type { ServerActivity } from "../../engines/api/activity";
 import type { Engine } from "../../engines/api/engine";
-import type { EngineMember, SettingFields } from "../../engines/api/member";
+import type { SettingFields } from "../../engines/api/member";
 import type { Probes } from "../../remote/probe/probe";
 import type { LostWrites, ServerReadings } from "./server-readings";
 
@@ -23,8 +22,7 @@ export interface ClientCheckPort {
     cluster: Cluster,
     poll: {
       readonly servers: readonly JudgedServer[];
-      readonly members: readonly EngineMember[];
-      readonly traits: TraitTable;
+      readonly leaders: readonly string[];
       readonly processes: ServerReadings["processes"];
       readonly previous: Assessment | null;
     },

@@ -24,6 +24,7 @@ import {
 } from "./poll-scheduler";
 import { sampleUntilSettled } from "./sampling";
 import { createSteadiness, type Steadiness } from "./steadiness";
+import { followService, type ServiceFollower } from "../service/follow";
 
 /**
  * Polls each monitored cluster and keeps its assessment up to date. It also provides fresh readings to running
@@ -53,6 +54,8 @@ export interface Monitor extends ClusterObserver {
   expeditePoll(clusterId: string, node?: string): void;
   /** Schedules one extra poll of the cluster at the time `atMs`, replacing any earlier extra poll. Null cancels it. */
   pollAt(clusterId: string, atMs: number | null): void;
+  /** Ends the outage of clients that have not followed a change of leader. */
+  confirmClientsMoved(clusterId: string): void;
   latest(clusterId: string): Assessment | null;
   findLastReadings(clusterId: string): ClusterPollResults<never, never>["members"] | undefined;
   evidence(clusterId: string, evidenceId: EvidenceId): EvidenceDetail | null;
@@ -88,6 +91,7 @@ interface MonitoredCluster {
   readonly cluster: Cluster;
   readonly pace: PollScheduler;
   readonly steadiness: Steadiness;
+  readonly service: ServiceFollower;
   assessment: Assessment | null;
   isPollExpedited: boolean;
   /** The number of slow polls in a row. */
@@ -217,6 +221,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
   }
 
   function add(cluster: Cluster): void {
+    // A change of settings adds the cluster again, and must not end an outage.
+    const service = watched.get(cluster.clusterId)?.service ?? followService();
     remove(cluster.clusterId);
     const peers = createPeerReachabilityCheck({
       ...deps,
@@ -226,7 +232,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     });
     let listChecks: ReturnType<typeof prepareLivenessChecks> | undefined;
     const cycle = createPollCycle(
-      { ...deps, staleAfter, peers, getPauseMs: () => getPauseMs(entry) },
+      { ...deps, staleAfter, peers, service, getPauseMs: () => getPauseMs(entry) },
       cluster,
       (seen) => void (isWatched() && lastObservations.set(cluster.clusterId, seen)),
       () => recoveryPollTimes.get(cluster.clusterId),
@@ -266,6 +272,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     };
     const entry: MonitoredCluster = {
       cluster,
+      service,
       steadiness: createSteadiness(),
       assessment: null,
       isPollExpedited: false,
@@ -341,6 +348,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (entry === undefined) return;
       clearTimeout(entry.addedPoll);
       if (atMs !== null) entry.addedPoll = setTimeout(refreshSoon, Math.max(0, atMs - deps.clock.nowMs()), clusterId);
+    },
+    confirmClientsMoved: (clusterId) => {
+      watched.get(clusterId)?.service.confirmMoved(deps.clock.nowMs());
+      if (deps.watch) refreshSoon(clusterId);
     },
     latest: (clusterId) => watched.get(clusterId)?.assessment ?? null,
     findLastReadings: (clusterId) => lastObservations.get(clusterId)?.members,

@@ -22,6 +22,9 @@ import { listPolledMembers, pollClusterMembers, type ClusterPollResults } from "
 import type { PeerReachabilityCheck } from "./peer-check";
 import type { MetricBaselines, MetricsWithLimits } from "./metric-history-cache";
 import { listProcessReadings, type ServerReadings } from "./server-readings";
+import type { ServiceFollower } from "../service/follow";
+import { hasRoleTrait } from "../../../contract/logic/traits";
+import { addRoleTraits } from "../../engines/api/traits";
 
 export interface PollCycleDeps {
   readonly clock: Clock;
@@ -65,6 +68,7 @@ export function createPollCycle(
   deps: PollCycleDeps & {
     readonly staleAfter: (level: HealthLevel) => number;
     readonly peers: PeerReachabilityCheck;
+    readonly service: ServiceFollower;
     readonly getPauseMs: () => number;
   },
   cluster: Cluster,
@@ -79,7 +83,7 @@ export function createPollCycle(
         host: ClusterPollResults<never, never>;
         /** As the rules found it, before anything was joined or set aside. */
         assessment: Assessment;
-        level: HealthLevel;
+        explained: Assessment;
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
@@ -119,7 +123,10 @@ export function createPollCycle(
         });
         const jobs =
           engine.findJobSource && (await deps.listJobs?.(cluster, engine.findJobSource(snapshot), isOneShot));
-        const sharedFindings = await deps.readSharedFindings?.(cluster, isHealthyLevel(previous?.level ?? "ok"));
+        const sharedFindings = await deps.readSharedFindings?.(
+          cluster,
+          isHealthyLevel(previous?.explained.level ?? "ok"),
+        );
         const setupFindings = canInstallStartCheck(engine.recoveries, snapshot)
           ? await deps.listStartCheckFindings?.(cluster)
           : [];
@@ -133,13 +140,17 @@ export function createPollCycle(
           pauseMs,
         });
         const processes = listProcessReadings(seen.members, servers);
+        const leaders = entries
+          .filter((one) => hasRoleTrait(addRoleTraits(engine.traits, one), "leads"))
+          .map(({ member }) => member);
         const checked = await deps.clientCheck?.notePoll(cluster, {
           servers: activity ?? [],
-          members: entries,
-          traits: engine.traits,
+          leaders,
           processes,
           previous: previous?.assessment ?? null,
         });
+        const served = { servers: activity ?? [], leaders, previous: previous?.explained ?? null };
+        const lostWork = deps.watch ? deps.service.note({ ...served, nowMs: deps.clock.nowMs() }) : undefined;
         count += 1;
         const last: RecentMetricSamples = previous?.last ?? new Map();
         const taken = new Map([...seen.taken, ...hostsSeen.taken]);
@@ -156,6 +167,7 @@ export function createPollCycle(
           sharedFindings: [...(sharedFindings ?? []), ...(checked?.findings ?? [])],
           setupFindings,
           clientCheck: checked?.status,
+          lostWork,
           thresholds: deps.listThresholds?.(),
           past: { ...storedHistory, last },
           transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),
@@ -183,7 +195,7 @@ export function createPollCycle(
           engine: seen as never,
           host: hostsSeen as never,
           assessment: poll.assessment,
-          level: assessment.level,
+          explained: assessment,
           last: appendMetricSamples(last, poll.assessment),
         };
         return { assessment, taken, startedAt, mayOscillate: engine.mayOscillate?.(snapshot) === true };

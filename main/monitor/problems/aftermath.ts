@@ -21,13 +21,20 @@ export const outlastMs = { failure: 15_000, outage: 30_000, other: 60_000 };
 /** A measurement covers a minute, and ends after half a minute without trouble. */
 const fadingMs = 90_000;
 
-/** Drops the slow and failing requests that a refusal which has ended left in the measurements. They must last on their own. */
-export function dropFadingMeasurements(
-  findings: readonly Finding[],
-  { memory, assessment }: Scene,
-): readonly Finding[] {
+/** A server logs an error up to this long after the last poll that showed its cause. */
+const lastLineDelayMs = 10_000;
+/** The finding about an error ends within this time after its last line. */
+const errorMemoryMs = 15 * 60_000;
+
+/** Drops what a problem that has ended left in the measurements and the logs. Such a finding must last on its own. */
+export function dropLeftovers(findings: readonly Finding[], { memory, assessment }: Scene): readonly Finding[] {
   const recent = memory.refusals.filter(({ atMs }) => assessment.takenAt - atMs < fadingMs);
-  return findings.filter((one) => isSymptom(one) || !recent.some(({ finding }) => explainsMeasurement(finding, one)));
+  const isLeftover = (one: Finding): boolean => {
+    const explainedAtMs = memory.explainedErrors.get(identifyFinding(one)) ?? -Infinity;
+    if ((one.felt?.lastLineMs ?? Infinity) <= explainedAtMs + lastLineDelayMs) return true;
+    return recent.some(({ finding }) => explainsMeasurement(finding, one));
+  };
+  return findings.filter((one) => isSymptom(one) || !isLeftover(one));
 }
 
 export function findAftermath(root: Finding, { memory, assessment }: Scene): Hold | undefined {
@@ -44,11 +51,18 @@ function getOutlastMs(finding: Finding): number {
 
 export function rememberCauses(assessment: Assessment, { memory }: Scene): ProblemMemory {
   const { findings, takenAt } = assessment;
-  if (findings.length + memory.covers.size + memory.refusals.length === 0) return memory;
+  if (findings.length + memory.covers.size + memory.refusals.length + memory.explainedErrors.size === 0) return memory;
   const current = findings.filter(isRefusal).map((finding) => ({ finding, atMs: takenAt }));
   const recent = memory.refusals.filter(({ atMs }) => takenAt - atMs < fadingMs);
   const refusals = new Map([...recent, ...current].map((one) => [identifyFinding(one.finding), one]));
-  return { ...memory, covers: updateCovers(memory.covers, assessment), refusals: [...refusals.values()] };
+  const explainedErrors = new Map([
+    ...[...memory.explainedErrors].filter(([, atMs]) => takenAt - atMs < errorMemoryMs),
+    ...findings
+      .filter((one) => one.felt?.basis === "log" && isSymptom(one))
+      .map((one) => [identifyFinding(one), takenAt] as const),
+  ]);
+  const covers = updateCovers(memory.covers, assessment);
+  return { ...memory, covers, refusals: [...refusals.values()], explainedErrors };
 }
 
 function updateCovers(before: ProblemMemory["covers"], assessment: Assessment): ProblemMemory["covers"] {

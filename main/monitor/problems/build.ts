@@ -7,7 +7,7 @@ import type { Finding } from "../../../contract/model/health";
 import { separateAccepted } from "../assess/acceptance";
 import type { Poll } from "../assess/assess";
 import { getHostLevel, getMemberLevel } from "../assess/levels";
-import { dropFadingMeasurements, rememberCauses } from "./aftermath";
+import { dropLeftovers, rememberCauses } from "./aftermath";
 import { noCircumstances, type Circumstances } from "./circumstances";
 import { listCrashEvents, listLossFindings, markExit } from "./events/findings";
 import { listUnfinishedFailovers, markFenced } from "./failovers";
@@ -37,7 +37,7 @@ export function buildProblems(
   const { counted, setAside } = explainByWork(summarised, scene);
 
   const withEffects = linkSymptoms(counted, effectRules, scene);
-  const withOrigins = addServersAtFault(dropFadingMeasurements(withEffects, scene));
+  const withOrigins = addServersAtFault(dropLeftovers(withEffects, scene));
   const findings = linkSymptoms(withOrigins, companionRules, scene);
 
   const events = listCrashEvents(scene);

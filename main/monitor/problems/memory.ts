@@ -40,6 +40,8 @@ export interface ProblemMemory {
   readonly covers: ReadonlyMap<string, Cover>;
   /** The recent findings that refused clients, with the time of their last poll. */
   readonly refusals: readonly { readonly finding: Finding; readonly atMs: number }[];
+  /** By identity, when a problem last explained each logged error. */
+  readonly explainedErrors: ReadonlyMap<string, number>;
 }
 
 export const emptyProblemMemory: ProblemMemory = {
@@ -49,6 +51,7 @@ export const emptyProblemMemory: ProblemMemory = {
   unreachableAtMs: new Map(),
   covers: new Map(),
   refusals: [],
+  explainedErrors: new Map(),
 };
 
 export function isAbsent(server: MemberHealthAndMetrics): boolean {

@@ -27,7 +27,7 @@ export const effectRules: readonly SymptomRule[] = [
   // A server cannot be read, because its host cannot be reached.
   { kind: "effect", listCauses: (all) => all.filter(isHostDoubt), explains: keepsFromReading },
   // Requests are slow or fail, because their server refuses clients for a known reason.
-  { kind: "effect", listCauses: (all) => all.filter(isRefusal), explains: explainsMeasurement, adjust: capMeasurement },
+  { kind: "effect", listCauses: (all) => all.filter(isRefusal), explains: explainsMeasurement },
   // A server logs errors about a fault that a poll shows too.
   { kind: "effect", listCauses: (all) => all.filter(isAlerting), explains: explainsLogError, adjust: rateLogError },
   // The cluster is down with its platform.
@@ -90,11 +90,6 @@ export function explainsMeasurement(cause: Finding, finding: Finding): boolean {
   if (cause.code === newLogErrorCode && cause.firstSeenAt >= finding.firstSeenAt) return false;
   const isEverywhere = cause.subject.kind === "cluster" || hasFindingTrait(cause, "whole-cluster");
   return isEverywhere || findMember(cause) === findMember(finding);
-}
-
-/** The cause says how grave it is. */
-function capMeasurement({ level }: Finding): Partial<Finding> {
-  return level === "watch" ? {} : { level: "degraded", reason: undefined };
 }
 
 /** An error that fails requests needs a cause on its own server, or one that refuses clients. Peers log any other loss. */

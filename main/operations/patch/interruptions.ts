@@ -1,6 +1,5 @@
 // Runs what clients may notice, and adds its measured length to the report.
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { uniteIntervals } from "../../../contract/logic/downtime";
 import { describeMove } from "../../../contract/logic/patch";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
@@ -14,6 +13,7 @@ import type { PatchDeps } from "./deps";
 import type { PatchExecution } from "./execution";
 import type { ClusterView } from "./read";
 import type { StoredPatch } from "./record";
+import { uniteIntervals } from "../../../contract/logic/history/intervals";
 
 /** A stop ends with the process, and the elections that it causes can go on. */
 const electionWaitMs = 30_000;

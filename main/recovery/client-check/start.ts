@@ -1,10 +1,9 @@
 // Connects the client check to the monitor and the recovery runner.
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { leadsTo } from "../../../contract/logic/consequences";
-import { hasRecoveryTrait, hasRoleTrait } from "../../../contract/logic/traits";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { addRoleTraits } from "../../engines/api/traits";
 import type { ClientCheckPort } from "../../monitor/poll/client-check-port";
 import { wasStepSent } from "../runner/journal/run-state";
 import { describeCanaryFailure, findRegression, type Work } from "./gate";
@@ -59,12 +58,12 @@ export function startClientCheck(
       check.noteScene(check.buildScene(engine, snapshot));
     },
     subtractOwnRequests: (cluster, servers) => servers.map((one) => getCheck(cluster).requestCounts.addTo(one)),
-    notePoll: (cluster, { servers, members, traits, processes, previous }) => {
+    notePoll: (cluster, { servers, leaders, processes, previous }) => {
       const nowMs = deps.clock.nowMs();
       const findings = previous?.findings ?? [];
       return getCheck(cluster).notePoll({
         servers,
-        leaders: members.filter((one) => hasRoleTrait(addRoleTraits(traits, one), "leads")).map(({ member }) => member),
+        leaders,
         startTimesMs: new Map([...processes].map(([member, { startedAtMs }]) => [member, startedAtMs])),
         isReplicationBroken: findings.some((one) => leadsTo(one, "replication-stops now")),
         hasNewFinding: findings.some(

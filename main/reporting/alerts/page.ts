@@ -18,7 +18,7 @@ import {
 } from "../../../contract/logic/findings";
 import { describeClients } from "../../../contract/logic/problems";
 import { redact } from "../../../contract/logic/redact";
-import { judgeService } from "../../../contract/logic/service";
+import { isServed, judgeService } from "../../../contract/logic/service";
 import { hasFindingTrait, hasRoleTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cause } from "../../../contract/model/diagnosis";
@@ -52,7 +52,7 @@ export function formatPage(problem: DueProblem, assessment: Assessment, translat
 function describeService(problem: DueProblem, assessment: Assessment): readonly Message[] {
   const message = describeClients(problem, problem.headline, assessment);
   if (message !== null) return [message];
-  return judgeService(assessment) === "all" ? [createMessage("problem/clients.served")] : [];
+  return isServed(judgeService(assessment)) ? [createMessage("problem/clients.served")] : [];
 }
 
 function describeServers(problem: DueProblem, assessment: Assessment, has: AlertTranslator["has"]): readonly Message[] {

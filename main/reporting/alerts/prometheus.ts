@@ -6,12 +6,13 @@ import type { BackupStatus } from "../../../contract/model/backups";
 import type { ImportantJobStatus } from "../../../contract/model/jobs";
 import { findLastSuccess, isSuccessfulBackup } from "../../../contract/logic/backups";
 import type { MetricUnit } from "../../../contract/model/metric";
-import { healthLevelSchema, type MemberHealthAndMetrics } from "../../../contract/model/health";
+import { serviceSchema, healthLevelSchema, type MemberHealthAndMetrics } from "../../../contract/model/health";
 import { isStale, downgradeStaleHealthLevel } from "../../../contract/logic/level";
 import type { OwnFault } from "../../../contract/logic/own-faults";
 import { getCurrentClusterStatus } from "../../../contract/logic/verdicts";
 import { hasTrait } from "../../../contract/logic/traits";
 import type { TraitTable } from "../../../contract/model/traits";
+import { judgeService } from "../../../contract/logic/service";
 
 export interface ClusterMetricsSource {
   readonly summary: ClusterSummary;
@@ -22,6 +23,7 @@ export interface ClusterMetricsSource {
 const helpTexts = {
   cluster_level: "1 for the cluster's current level, 0 for the others. Stale readings are unknown.",
   cluster_status: "1 for the current level of the cluster's health, balance and consistency.",
+  cluster_service: "1 for what the cluster's clients get now, 0 for the others.",
   cluster_muted: "1 while the cluster is muted.",
   last_poll_timestamp_seconds: "When the cluster was last polled.",
   last_poll_age_seconds: "Age of the last poll when these metrics were written.",
@@ -116,10 +118,12 @@ function sampleCluster({ summary, assessment }: ClusterMetricsSource, nowMs: num
   ];
   if (isStale(assessment, nowMs)) return polled;
   const { findings, ifGone, nodes, members } = assessment;
+  const served = judgeService(assessment);
   const counts = new Map<string, number>();
   for (const { code, level } of findings) counts.set(`${code} ${level}`, (counts.get(`${code} ${level}`) ?? 0) + 1);
   return [
     ...polled,
+    ...serviceSchema.options.map((service): Sample => ["cluster_service", { service }, service === served]),
     ...findings.map(({ code, level }): Sample => ["findings", { code, level }, counts.get(`${code} ${level}`) ?? 1]),
     ...(summary.tolerates === null ? [] : [["failures_tolerated", {}, summary.tolerates] as const]),
     ...ifGone

@@ -7,7 +7,7 @@ import { crashedCode, dataLostCode, mayBeOutage } from "../../../contract/logic/
 import type { Finding } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
 import { hasFindingTrait, hasTrait } from "../../../contract/logic/traits";
-import { judgeService } from "../../../contract/logic/service";
+import { isServed, judgeService } from "../../../contract/logic/service";
 import { outlastMs } from "../../monitor/problems/aftermath";
 import { isConclusive } from "../../monitor/problems/due";
 import { eventSpanMs } from "../../monitor/problems/events/record";
@@ -199,7 +199,7 @@ function listOutageSequels(open: readonly Alert[], assessment: Assessment): read
 function describeResolution(alert: ActiveAlert, { assessment, translator }: PollResultForAlerting): string {
   const stillLost = listUnreachableHosts(assessment).filter((node) => alert.unreachableNodes.includes(node));
   if (alert.subject !== "" || alert.level !== "critical" || stillLost.length === 0) return alert.title;
-  const code = judgeService(assessment) === "all" ? "alerts/resolved.served" : "alerts/resolved.changed";
+  const code = isServed(judgeService(assessment)) ? "alerts/resolved.served" : "alerts/resolved.changed";
   return translator.format(createMessage(code, { nodes: stillLost.join(", ") }));
 }
 

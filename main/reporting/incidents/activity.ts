@@ -1,16 +1,18 @@
 // An incident's own copy of the activity around it, which outlives the eight days of the record.
-import { activityRetentionMs } from "../../../contract/model/activity";
+import { type ActivityReader, activityRetentionMs } from "../../../contract/model/activity";
 import type { ActivityReport } from "../../../contract/model/activity-report";
 import { type TimeInterval, intervalsOverlap } from "../../../contract/model/history/event-history";
 import { type ActivityReportSources, readActivityReport } from "../../monitor/activity/activity-report";
 import type { Services } from "../../services";
-import { type GroupedIncident, groupIncidents } from "./group";
+import { type GroupedIncident, groupIncidents, type IncidentPart } from "./group";
 import { type IncidentSources, readClusterPasts } from "./read-pasts";
+import { hasRoleTrait } from "../../../contract/logic/traits";
+import { sumBy } from "../../../contract/logic/activity";
 
 type CopyDeps = ActivityReportSources & Pick<Services, "incidentActivity">;
 type CopyingDeps = CopyDeps & IncidentSources & Pick<Services, "debugLog">;
 
-const hourMs = 3_600_000;
+const [minuteMs, hourMs] = [60_000, 3_600_000];
 const leadMs = hourMs / 2;
 const aftermathMs = 5 * 60_000;
 /** The copy of a longer incident ends here, so that it is made before its beginning expires. */
@@ -36,14 +38,39 @@ function isOwnTrouble(trouble: TimeInterval, incident: TimeInterval): boolean {
   return intervalsOverlap(trouble, incident) && overhangMs <= troubleMarginMs;
 }
 
+/** The work that an outage interrupted was on the leader that it began with, whichever server is the busiest now. */
+function findFailedLeader({ history, outage }: IncidentPart): string | undefined {
+  if (outage.severity === "slow") return undefined;
+  const leads = history.episodes.flatMap(({ told, fromMs, untilMs, end }) =>
+    told.kind === "role" && hasRoleTrait(told, "leads") && fromMs < outage.fromMs && untilMs >= outage.firstSignMs
+      ? { member: told.member, hasFailed: end === "over" && untilMs <= outage.untilMs }
+      : [],
+  );
+  const [only, ...others] = leads;
+  return only?.hasFailed === true && others.length === 0 ? only.member : undefined;
+}
+
+/** Counts the rows that a replaced leader wrote after its return. The minute of its replacement may hold earlier ones. */
+export async function countSecondLeaderRows(
+  reader: Pick<ActivityReader, "readTotals">,
+  { cluster: { clusterId }, outage: { secondLeader, fromMs: outageFromMs } }: IncidentPart,
+): Promise<number> {
+  if (secondLeader === undefined) return 0;
+  const { member, fromMs, untilMs } = secondLeader;
+  const period = { fromMs: Math.max(fromMs - minuteMs, outageFromMs), toMs: untilMs };
+  return sumBy(await reader.readTotals({ clusterId, member, ...period }), ({ writtenRows = 0 }) => writtenRows);
+}
+
 /** Returns null if nothing was recorded during the incident. */
 export async function compareIncidentActivity(
   deps: ActivityReportSources,
   incident: GroupedIncident,
 ): Promise<ActivityReport | null> {
   const selection = getCopiedPeriod(incident);
+  const member = findFailedLeader(incident.parts[0]);
   const request = {
     clusterId: incident.parts[0].cluster.clusterId,
+    ...(member !== undefined && { member }),
     window: {
       fromMs: selection.fromMs - leadMs,
       untilMs: Math.min(deps.clock.nowMs(), selection.untilMs + aftermathMs),

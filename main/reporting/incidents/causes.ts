@@ -20,7 +20,7 @@ const maxCauses = 6;
 
 /** Lists the servers and hosts that had failed when an outage was detected. Those that failed last come first. */
 export function listFailures({ history, outage }: IncidentPart): readonly Finding[] {
-  if (outage.cause !== null && hasFindingTrait(outage.cause, "past-event")) return [];
+  if (outage.severity === "slow" || (outage.cause !== null && hasFindingTrait(outage.cause, "past-event"))) return [];
   const start = { fromMs: outage.firstSignMs, untilMs: outage.fromMs + noticeDelayMs };
   // A lost host can be noticed after a short outage has ended, but the first poll shows a stopped process.
   const isLaterStop = ({ finding, fromMs }: { finding: Finding; fromMs: number }): boolean =>

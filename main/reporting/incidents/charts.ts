@@ -1,6 +1,4 @@
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
-import { reviewDowntime } from "../../../contract/logic/downtime";
-import { listOutageTimes } from "../../../contract/model/history/period";
 import { listDownMembers } from "../../../contract/logic/findings";
 import { pickKeyMetrics } from "../../../contract/logic/statements/key-metrics";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -45,8 +43,9 @@ export async function readIncidentCharts(
     .filter(({ lines }) => lines.some((line) => series.some((one) => one.series === line.series)))
     .slice(0, maxCharts);
   const fromMs = Math.min(incident.fromMs - 60_000, series[0]?.points[0]?.atMs ?? Infinity);
-  const [{ history, runs, outage }] = incident.parts;
-  const outages = listOutageTimes(reviewDowntime(history, runs), outage);
+  const [{ outage }] = incident.parts;
+  const shaded = outage.episodes.length === 0 ? [outage] : outage.episodes;
+  const outages = shaded.map((one) => ({ fromMs: one.fromMs, untilMs: one.untilMs }));
   return drawn.length === 0
     ? null
     : { window: { fromMs, untilMs }, outages, history: { ...stored, series }, specs: drawn };

@@ -15,6 +15,7 @@ import type { ClusterPast, IncidentContext } from "./group";
 import { describeLosses } from "./losses";
 import { getActionFacts, listMilestones, summarizeIncident } from "./summary";
 import { listIncidentTasks } from "./tasks";
+import { listServiceEntries } from "./service";
 
 /** How far before an incident a change is listed. */
 const changeLookbackMs = 3_600_000;
@@ -50,6 +51,7 @@ export function buildIncidentDetails(
   return {
     ...summary,
     milestones: listMilestones(summary),
+    service: listServiceEntries(incident),
     causes,
     logLines: record.logLines,
     changes: entries.filter(isBefore),

@@ -63,6 +63,7 @@ export function buildIncidentDocument(
       })),
       "incident/tasks.none",
     ],
+    ["incident/got", details.service.map(toTimedRow)],
     ["incident/losses", details.losses.map(toRow)],
     ["incident/cause", details.causes.map(toRow)],
     [

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { type ClusterOutage, listClusterOutages } from "../../../contract/logic/outages";
 import { type ClusterHostsAndDependencies, findRelatedClusters } from "../../../contract/logic/platform";
 import { listFindingSpans } from "../../../contract/logic/timeline";
 import type { Assessment } from "../../../contract/model/assessment";
 import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../../contract/model/history/event-history";
 import type { IncidentRecord } from "../../../contract/model/history/incident";
 import type { RunRecord } from "../../../contract/model/recovery";
+import { type ClusterOutage, listClusterOutages } from "../../../contract/logic/history/outages";
 
 /** What is known of one cluster's past and present. */
 export interface ClusterPast {
@@ -57,11 +57,15 @@ export function findIncident(incidents: readonly GroupedIncident[], id: string):
   const { atMs = NaN, clusterDigest } = parseIncidentId(id) ?? {};
   return incidents.find(({ parts }) =>
     parts.some(
-      ({ cluster, outage }) =>
-        digestClusterId(cluster.clusterId) === clusterDigest &&
-        intervalsOverlap(outage, { fromMs: atMs, untilMs: atMs + 1_000 }),
+      ({ cluster, outage }) => digestClusterId(cluster.clusterId) === clusterDigest && includesSecond(outage, atMs),
     ),
   );
+}
+
+/** An ID has whole seconds. A slow period can end in the second in which an outage begins, which then has that second. */
+function includesSecond(outage: ClusterOutage, atMs: number): boolean {
+  const isTaken = outage.severity === "slow" && outage.fromMs < atMs && outage.untilMs < atMs + 1_000;
+  return !isTaken && intervalsOverlap(outage, { fromMs: atMs, untilMs: atMs + 1_000 });
 }
 
 export function dependsOn(one: ClusterPast, other: ClusterPast): boolean {
@@ -100,7 +104,7 @@ function belongTogether(one: IncidentPart, other: IncidentPart): boolean {
   return (
     followsFrom(one, other) ||
     followsFrom(other, one) ||
-    (one.outage.lostHosts ?? []).some((node) => other.outage.lostHosts?.includes(node))
+    one.outage.lostHosts.some((node) => other.outage.lostHosts.includes(node))
   );
 }
 

@@ -1,13 +1,12 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { getLocalTimeZone } from "../../../contract/i18n/time-zone";
 import { hideQuotedCommands, listSavedCommands } from "../../../contract/logic/custom-commands";
-import { maxAftermathMs } from "../../../contract/logic/outages";
 import { redact, redactAll } from "../../../contract/logic/redact";
-import { readIncidentActivity } from "./activity";
+import { countSecondLeaderRows, readIncidentActivity } from "./activity";
 import { readIncidentCharts } from "./charts";
 import { buildIncidentDetails, listHistoryProblems } from "./details";
 import { formatIncidentMarkdown } from "./export";
-import { groupIncidents } from "./group";
+import { groupIncidents, type IncidentPart } from "./group";
 import { listReplacedLeaders } from "./losses";
 import { summarizeIncident } from "./summary";
 import { writeFileAtomically } from "../../base/store/write-file";
@@ -18,6 +17,8 @@ import { type IpcRequestHandlers, RequestError } from "../../base/ipc/dispatch";
 import { getOperatorName } from "../../base/ipc/caller";
 import { collectIncidentLogs, measureIncidentLosses } from "./inspect";
 import { createIncidentContext, readClusterPasts, readIncident, updateIncidentRecord } from "./read-pasts";
+import { maxAftermathMs } from "../../../contract/logic/history/outages";
+import type { IncidentStatement } from "../../../contract/model/history/incident";
 
 type IncidentHandlers = Pick<
   IpcRequestHandlers,
@@ -38,6 +39,12 @@ export function createIncidentHandlers(
     // All clusters share one file, and so its problems.
     const problems = pasts.flatMap(({ history }) => listHistoryProblems(history));
     return { incidents, problems: [...new Map(problems.map((one) => [JSON.stringify(one), one])).values()] };
+  }
+
+  async function describeSecondLeader(part: IncidentPart): Promise<readonly IncidentStatement[]> {
+    const count = await countSecondLeaderRows(deps.activity, part);
+    const facts = { count, member: part.outage.secondLeader?.member ?? "" };
+    return count === 0 ? [] : [{ level: "critical", messages: [createMessage("incident/loss.second-leader", facts)] }];
   }
 
   const readDetails: IncidentHandlers["incident:read"] = async ({ incidentId, inspects = [] }) => {
@@ -65,7 +72,8 @@ export function createIncidentHandlers(
         [...problems.flat(), deps.runner.journalProblem()].filter((one) => one !== null),
       ),
     );
-    return activity === null ? details : { ...details, activity };
+    const losses = [...details.losses, ...(await describeSecondLeader(incident.parts[0]))];
+    return { ...details, losses, ...(activity !== null && { activity }) };
   };
 
   return {
@@ -88,6 +96,8 @@ export function createIncidentHandlers(
       };
       const incident = await readIncident(deps, incidentId);
       await updateIncidentRecord(deps, incident, ({ notes }) => ({ notes: [...notes, note] }));
+      if (confirmsRedirect)
+        for (const { cluster } of incident.parts) deps.monitor.confirmClientsMoved(cluster.clusterId);
       return note.text === text.trim() ? undefined : { savedText: note.text };
     },
     "incident:export": async ({ incidentId, format, language, timeZone = getLocalTimeZone() }) => {

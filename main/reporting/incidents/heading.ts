@@ -26,9 +26,9 @@ export function buildIncidentHeading(
 }
 
 function describeDuration({ translate, length }: ReportFormatter, details: IncidentDetails): KeyFigure {
-  const { severity, state, lengthMs = details.untilMs - details.detectedMs } = details;
+  const { severity, state, lengthMs } = details;
   return {
-    label: translate("incident/column.duration"),
+    label: translate(severity === "slow" ? "incident/figure.slow" : "incident/column.duration"),
     text: severity === "takeover" ? translate("report/cell.brief") : length(lengthMs),
     tone: state === "ongoing" ? "critical" : "plain",
     note: state === "resolved" ? "" : translate(`incident/state.${state}`),
@@ -66,7 +66,7 @@ function listResponseTimes(
     },
     {
       label: translate("incident/figure.action"),
-      text: actedMs === null ? "–" : length(actedMs - detectedMs),
+      text: actedMs === null ? "–" : length(Math.max(0, actedMs - detectedMs)),
       tone: "plain",
       note: actedMs === null ? translate("incident/acted.never") : "",
     },

@@ -79,7 +79,7 @@ export function findMeasurement(
 }
 
 /** A scheduler's leader has no writes to lose. What happens to its jobs is stated by their own findings and runs. */
-function storesData({ cluster, current }: IncidentPart): boolean {
+export function storesData({ cluster, current }: IncidentPart): boolean {
   return !hasTrait(current?.traits, `${cluster.engine}/title`, "no-data");
 }
 
@@ -151,6 +151,7 @@ export function sumIncidentLosses(context: IncidentContext): LossTotal {
 
 /** Says why an incident has no answer for any leader or run. */
 function explainMissingLoss({ incident: { parts } }: IncidentContext): "open" | "not-measured" | "no-failover" {
+  if (parts.every(({ outage }) => outage.severity === "slow")) return "no-failover";
   if (parts.filter(storesData).some(({ outage }) => outage.end !== "over")) return "open";
   const mayHaveLost = parts.some(
     (part) => part.outage.runs.some(({ risk }) => risk === "R3") || (storesData(part) && mayHaveLostWrites(part)),

@@ -1,5 +1,4 @@
 import { type Message, createMessage } from "../../../contract/i18n/message";
-import { maxAftermathMs } from "../../../contract/logic/outages";
 import { isStale } from "../../../contract/logic/level";
 import { findRelatedClusters } from "../../../contract/logic/platform";
 import { redactAll } from "../../../contract/logic/redact";
@@ -25,6 +24,7 @@ import { catalogues } from "../../catalogue";
 import type { Services } from "../../services";
 import { RequestError } from "../../base/ipc/dispatch";
 import { buildClusterSummary } from "../../fleet/inventory/summary";
+import { maxAftermathMs } from "../../../contract/logic/history/outages";
 
 export interface IncidentSources extends Pick<Services, "inventory" | "monitor" | "clock" | "incidents"> {
   readonly past: Pick<Services["past"], "read">;

@@ -1,34 +1,36 @@
 // The sentence that opens an incident: what failed, what that did to the service, and what was lost.
 import { type Message, type MessageCode, createMessage } from "../../../contract/i18n/message";
 import { listDownMembers } from "../../../contract/logic/findings";
-import { nameOutage } from "../../../contract/logic/statements/incident";
-import { getFindingKind, hasRoleTrait } from "../../../contract/logic/traits";
+import { describeLength, nameOutage } from "../../../contract/logic/statements/incident";
+import { getFindingKind } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { Finding } from "../../../contract/model/health";
-import type { RoleTrait } from "../../../contract/model/traits";
-import { getIncidentLengthMs, toWholeSeconds } from "../../../contract/model/history/period";
 import { isOldFailure, listFailures } from "./causes";
 import type { IncidentContext, IncidentPart } from "./group";
-import { listIncidentLosses } from "./losses";
+import { storesData, listIncidentLosses } from "./losses";
+import { sumLengthsMs, toWholeSeconds } from "../../../contract/logic/history/intervals";
+import { isDowntime } from "../../../contract/logic/service";
+
+/** The first and the last reading of any outage can find only some clients refused. */
+const minPartialMs = 10_000;
 
 export function listSummaryClauses(context: IncidentContext): Message[] {
   const [root] = context.incident.parts;
-  return [describeFailure(context, root), describeService(root), describeLoss(context)].filter(
-    (clause) => clause !== null,
-  );
+  const clauses = [describeFailure(context, root), describeService(root), describeReturn(root), describeLoss(context)];
+  return clauses.filter((clause) => clause !== null);
 }
 
 function describeFailure({ record, has }: IncidentContext, part: IncidentPart): Message {
   const { outage } = part;
+  if (outage.severity === "slow") return nameOutage(outage, has);
   const failures = listFailures(part).filter((one) => !isOldFailure(outage, one));
   const members = listDownMembers(failures);
   const [event] = outage.events ?? [];
-  if (members.length === 0 && event?.exit !== undefined && !outage.lostHosts?.length)
+  if (members.length === 0 && event?.exit !== undefined && !outage.lostHosts.length)
     return createMessage("problem/server.ended", event.facts);
-  if (["takeover", "partial"].includes(outage.severity) && members.length === 0 && outage.lostHosts?.length)
+  if (["takeover", "partial"].includes(outage.severity) && members.length === 0 && outage.lostHosts.length)
     return createMessage("incident/what.takeover", { names: formatNameList(outage.lostHosts) });
-  if (members.length === 0 || outage.severity === "probable" || outage.lostHosts?.length)
-    return nameOutage(outage, has);
+  if (members.length === 0 || outage.severity === "probable" || outage.lostHosts.length) return nameOutage(outage, has);
 
   const exitCodes = (finding: Finding): readonly string[] => [
     `logs/exit.${finding.exit}`,
@@ -49,47 +51,37 @@ function describeFailure({ record, has }: IncidentContext, part: IncidentPart): 
 }
 
 function describeService(part: IncidentPart): Message {
-  const { severity, takeovers, criticalMs, end } = part.outage;
+  const { outage } = part;
+  const { severity, takeovers, downMs, episodes, end } = outage;
   if (severity === "takeover" && takeovers.length === 0) return createMessage("incident/service.restarted");
   if (severity === "takeover")
     return createMessage("incident/service.takeover", { names: formatNameList(takeovers.map(({ member }) => member)) });
-  const form = end === "over" ? "over" : "open";
-  const lengthMs = getIncidentLengthMs(part.outage);
-  const ms = Math.max(1_000, lengthMs);
-  if (severity === "probable") return createMessage(`incident/service.unconfirmed.${form}`, { ms });
-  if (severity === "partial") return createMessage(`incident/service.partial.${form}`, { ms });
-  const leaderlessMs = measureLeaderlessMs(part);
-  if (leaderlessMs !== null && toWholeSeconds(leaderlessMs) >= lengthMs)
-    return createMessage(`incident/service.no-writes.${form}`, { ms });
-  if (lengthMs === toWholeSeconds(criticalMs)) return createMessage(`incident/service.critical.${form}`, { ms });
-  // Beyond the critical time, requests may only have been slow.
-  if (lengthMs > criticalMs)
-    return createMessage(`incident/service.mixed.${form}`, { ms, criticalMs: toWholeSeconds(criticalMs) });
-  return createMessage(`service/refused.${form}`, { ms });
+  const facts = describeLength(outage);
+  if (severity === "slow") return createMessage("incident/service.slow", facts);
+  if (severity === "probable" && downMs === 0)
+    return createMessage(end === "over" ? "incident/service.unconfirmed" : "incident/service.suspected", facts);
+  if (downMs === 0 && episodes.every((one) => !isDowntime(one)))
+    return createMessage("incident/service.critical", facts);
+
+  const whole = episodes.filter(({ service }) => service === "none");
+  if (whole.length === 0) return createMessage("incident/service.partial", facts);
+  const wholeMs = sumLengthsMs(whole);
+  if (downMs - wholeMs >= minPartialMs)
+    return createMessage("incident/service.mixed", { ...facts, wholeMs: toWholeSeconds(wholeMs) });
+  return createMessage(storesData(part) ? "incident/service.no-writes" : "incident/service.no-service", facts);
 }
 
-/**
- * Measures how long a cluster of one writer and its replicas had no writer. Returns null for any other cluster, whose
- * writes do not all depend on one leader, and if the leader was never seen to be gone.
- */
-function measureLeaderlessMs({ history: { episodes }, outage }: IncidentPart): number | null {
-  const { fromMs, untilMs, lastGoodPollMs } = outage;
-  const listRoles = (trait: RoleTrait) =>
-    episodes.filter(({ told }) => told.kind === "role" && hasRoleTrait(told, trait));
-  const countAt = (trait: RoleTrait, atMs: number): number =>
-    listRoles(trait).filter(
-      (one) => one.fromMs <= atMs && (atMs < one.untilMs || (atMs === one.untilMs && one.end !== "over")),
-    ).length;
-  if (lastGoodPollMs === null || countAt("leads", lastGoodPollMs) !== 1 || countAt("replica", lastGoodPollMs) === 0)
-    return null;
-  if (countAt("leads", fromMs) > 0) return null;
-  const nextLeadMs = listRoles("leads").find((one) => one.fromMs > fromMs)?.fromMs ?? Infinity;
-  return Math.min(untilMs, nextLeadMs) - fromMs;
+function describeReturn({ outage: { secondLeader } }: IncidentPart): Message | null {
+  if (secondLeader === undefined) return null;
+  const { member, fromMs, untilMs } = secondLeader;
+  return createMessage("incident/second-leader", { member, ms: toWholeSeconds(Math.max(1, untilMs - fromMs)) });
 }
 
 function describeLoss(context: IncidentContext): Message | null {
   const losses = listIncidentLosses(context);
-  const isUnmeasured = context.incident.parts.some(({ current }) => current?.isLossUnmeasured);
+  const isUnmeasured = context.incident.parts.some(
+    ({ current, outage }) => current?.isLossUnmeasured && outage.severity !== "slow",
+  );
   if (losses.length === 0) return isUnmeasured ? createMessage("incident/lost.unknown") : null;
   const lost = losses.filter(({ answer }) => answer === "lost");
   const isComplete = losses.every(({ answer }) => answer !== "unknown");

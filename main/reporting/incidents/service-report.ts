@@ -1,6 +1,5 @@
 import type { AlertChannel, ReportSchedule, ReportedRisks, ScheduledReport } from "../../../contract/model/alerts";
 import { type TimeInterval, intervalsOverlap } from "../../../contract/model/history/event-history";
-import { summarizePeriod } from "../../../contract/model/history/period";
 import { isClusterInChannelScope } from "../alerts/track";
 import { listHistoryProblems } from "./details";
 import { groupIncidents } from "./group";
@@ -12,6 +11,7 @@ import { type ReadinessSource, readReportedReadiness } from "../report/export-re
 import { catalogues } from "../../catalogue";
 import type { Services } from "../../services";
 import { type IncidentSources, createIncidentContext, readClusterPasts } from "./read-pasts";
+import { summarizePeriod } from "../../../contract/logic/history/period";
 
 /** Builds a channel's report for the day or week that ends at `untilMs`. */
 export async function readServiceReport(

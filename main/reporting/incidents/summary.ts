@@ -2,9 +2,11 @@ import { type Message, createMessage } from "../../../contract/i18n/message";
 import { nameOutage } from "../../../contract/logic/statements/incident";
 import type { IncidentDetails, IncidentSummary } from "../../../contract/model/history/incident";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { getIncidentLengthMs } from "../../../contract/model/history/period";
 import type { IncidentContext } from "./group";
 import { listSummaryClauses } from "./sentence";
+import { getIncidentLengthMs } from "../../../contract/logic/history/incidents";
+
+const severitiesWorstFirst = ["critical", "probable", "partial", "slow"] as const;
 
 export function summarizeIncident(context: IncidentContext): IncidentSummary {
   const { incidentId, parts, affected, fromMs, untilMs } = context.incident;
@@ -15,6 +17,7 @@ export function summarizeIncident(context: IncidentContext): IncidentSummary {
       .filter(({ state, approvedAt }) => state !== "refused" && approvedAt >= fromMs)
       .map(({ approvedAt }) => approvedAt),
   );
+  const [{ outage: root }] = parts;
   const ends = outages.map(({ end }) => end);
   return {
     incidentId,
@@ -22,27 +25,27 @@ export function summarizeIncident(context: IncidentContext): IncidentSummary {
       clusterId,
       name,
     })),
-    title: nameOutage(parts[0].outage, context.has),
+    title: nameOutage(root, context.has),
     summary: listSummaryClauses(context),
     state: ends.includes("lasts") ? "ongoing" : ends.includes("unwatched") ? "unwatched" : "resolved",
-    severity:
-      (["critical", "probable", "partial"] as const).find((one) => outages.some(({ severity }) => severity === one)) ??
-      "takeover",
+    severity: severitiesWorstFirst.find((one) => outages.some(({ severity }) => severity === one)) ?? "takeover",
     began: findBeginning(context),
-    detectedMs: fromMs,
+    detectedMs: Math.min(...outages.map(({ detectedMs }) => detectedMs)),
     actedMs: Number.isFinite(actedMs) ? actedMs : null,
     untilMs,
-    lengthMs: getIncidentLengthMs(parts[0].outage),
+    lengthMs: getIncidentLengthMs(root),
+    ...(root.downRange && { lengthRange: root.downRange }),
     runIds: runs.map(({ runId }) => runId),
   };
 }
 
 /** A log line dates the beginning only if it was written after the last good poll. */
 function findBeginning({ incident: { parts, fromMs }, record }: IncidentContext): IncidentSummary["began"] {
-  const { firstSignMs, lastGoodPollMs, cause } = (parts.find((one) => one.outage.fromMs === fromMs) ?? parts[0]).outage;
-  // A finding that needs a minute of evidence knows when that minute began.
-  const onsetAt = cause?.facts["onsetAt"];
-  if (typeof onsetAt === "number" && onsetAt < firstSignMs) return { atMs: onsetAt, source: "finding" };
+  const { firstSignMs, lastGoodPollMs, episodes } = (parts.find((one) => one.outage.fromMs === fromMs) ?? parts[0])
+    .outage;
+  const [basis] = episodes.find((one) => one.fromMs === fromMs)?.bases ?? [];
+  if (basis === "log") return { atMs: fromMs, source: "log" };
+  if (basis === "counters" || basis === "canary") return { atMs: fromMs, source: "measured" };
   const line = record.logLines.find(({ atMs }) => atMs <= firstSignMs && atMs >= (lastGoodPollMs ?? Infinity));
   if (line !== undefined) return { atMs: line.atMs, source: "log" };
   if (lastGoodPollMs !== null) return { atMs: lastGoodPollMs, source: "poll" };
@@ -76,12 +79,14 @@ export function listMilestones({
       note:
         actedMs === null
           ? createMessage("incident/acted.never")
-          : createMessage("incident/acted.after", { ms: actedMs - detectedMs }),
+          : createMessage("incident/acted.after", { ms: Math.max(0, actedMs - detectedMs) }),
     },
     {
       label: "incident/ended",
       atMs: state === "resolved" ? untilMs : null,
-      note: createMessage(`incident/ended.${severity === "takeover" ? severity : state}`, { ms: untilMs - detectedMs }),
+      note: createMessage(`incident/ended.${severity === "takeover" ? severity : state}`, {
+        ms: Math.max(0, untilMs - detectedMs),
+      }),
     },
   ];
 }

@@ -4,7 +4,6 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { isStale, downgradeStaleHealthLevel } from "../../../contract/logic/level";
 import type { Mute } from "../../../contract/model/mutes";
 import type { EventHistory } from "../../../contract/model/history/event-history";
-import { summarizePeriod } from "../../../contract/model/history/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/history/report";
 import { createMessage, type Language, type Message } from "../../../contract/i18n/message";
@@ -14,6 +13,7 @@ import { restrictRun } from "../../../contract/logic/restrict-runs";
 import { getCurrentClusterStatus } from "../../../contract/logic/verdicts";
 import { addDiagnoses } from "../../../contract/logic/diagnoses";
 import { applyOrigins } from "../../monitor/problems/origins";
+import { summarizePeriod } from "../../../contract/logic/history/period";
 
 export interface ReportInput extends Pick<Report, "trends" | "lastBackup" | "readiness" | "jobs"> {
   readonly cluster: Cluster;

@@ -3,19 +3,17 @@ import { formatShare, getCurrentStateCode } from "./first-page/cluster-page";
 import { getRunStateKey, listRunNotes } from "../../../contract/logic/run-caveat";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import { joinClauses, nameOutage } from "../../../contract/logic/statements/incident";
-import {
-  getIncidentLengthMs,
-  type Incident,
-  type PeriodSummary,
-  getStoppedMs,
-  sumOverlapMs,
-} from "../../../contract/model/history/period";
 import type { Report } from "../../../contract/model/history/report";
 import type { Catalogue } from "../../../contract/i18n/message";
 import { evaluateBalance, evaluateConsistency, type HealthLevelWithHeadline } from "../../../contract/logic/verdicts";
 import { createReportFormatter, type ReportFormatter } from "./formatter";
 import { listServerLossRisks } from "./risks";
 import { measureAvailablePercent } from "./scheduled/availability";
+import { isPartialOutage, getIncidentLengthMs } from "../../../contract/logic/history/incidents";
+import type { Incident, PeriodSummary } from "../../../contract/model/history/period";
+import { getStoppedMs } from "../../../contract/logic/history/period";
+import { sumLengthsMs, sumOverlapMs } from "../../../contract/logic/history/intervals";
+import { isDowntime } from "../../../contract/logic/service";
 
 /** The details that follow a report's first page, as plain text for HTML, Markdown and CSV. */
 export interface ReportSummary {
@@ -59,6 +57,7 @@ export interface ReportEventRow {
 }
 
 const maxConsequences = 3;
+const maxEpisodes = 3;
 const maxMutes = 3;
 const maxGaps = 5;
 
@@ -71,7 +70,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
   // have been outages.
   const incidentRows = [
     ...period.incidents.map((one) => buildIncidentRow(formatter, period, one)),
-    ...(period.planned ?? []).map((one) => buildPlannedRow(formatter, period, one)),
+    ...period.planned.map((one) => buildPlannedRow(formatter, period, one)),
     ...listStopRows(formatter, period),
     ...found.filter(({ level }) => level === "unknown"),
   ];
@@ -125,7 +124,7 @@ function describeAvailability(formatter: ReportFormatter, period: PeriodSummary)
   ];
 }
 
-function describeBasis({ translate }: ReportFormatter, { measuredMs = 0, watchedMs }: PeriodSummary): string {
+function describeBasis({ translate }: ReportFormatter, { measuredMs, watchedMs }: PeriodSummary): string {
   if (measuredMs === 0) return translate("report/basis.inferred");
   return translate("report/basis.measured", { share: formatShare(Math.min(measuredMs, watchedMs), watchedMs) });
 }
@@ -201,7 +200,7 @@ function describeRecoveryTime(
   incidents: readonly Incident[],
 ): readonly string[] {
   const timed = incidents.filter(({ fromMs, untilMs, end }) => untilMs > fromMs || end !== "over");
-  const over = timed.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
+  const over = timed.filter(({ end }) => end === "over").map(getIncidentLengthMs);
   if (over.length === 0) return [];
   const mean = length(over.reduce((sum, one) => sum + one, 0) / over.length);
   const summary =
@@ -257,7 +256,8 @@ function measureOutage(
   period: PeriodSummary,
   outage: Incident,
 ): Pick<ReportEventRow, "fromMs" | "since" | "lengthMs" | "length"> {
-  const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : getIncidentLengthMs(outage);
+  const wholeMs = sumLengthsMs(outage.episodes.filter(isDowntime)) || outage.untilMs - outage.fromMs;
+  const lengthMs = outage.fromMs < period.fromMs ? wholeMs : getIncidentLengthMs(outage);
   const length =
     lengthMs === 0 && outage.end === "over"
       ? formatter.translate("report/length.between-polls")
@@ -278,7 +278,7 @@ function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outa
 
 /** A stop that outlasts a gap in monitoring has one row, with its monitored time. */
 function listStopRows(formatter: ReportFormatter, period: PeriodSummary): readonly ReportEventRow[] {
-  const { stops = [] } = period;
+  const { stops } = period;
   return [...new Map(stops.map((one) => [one.at, one])).values()].map(({ operator, at, end }) => {
     const lengthMs = sumOverlapMs(
       stops.filter((one) => one.at === at),
@@ -310,7 +310,7 @@ function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, inc
     .filter((text) => !operations.some((one) => one.includes(text)));
   const causes = (explanation?.causes ?? []).map(formatter.translateMessage).filter((text) => text !== name);
   return {
-    level: "critical",
+    level: isPartialOutage(incident) ? "degraded" : "critical",
     ...measureOutage(formatter, period, incident),
     what,
     more: [
@@ -325,14 +325,19 @@ function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, inc
 }
 
 function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"][number]): ReportEventRow {
+  const { translate, at, length } = formatter;
+  const lengthMs = sumLengthsMs(one.episodes);
+  const episodes = one.episodes
+    .slice(0, maxEpisodes)
+    .map(({ fromMs, untilMs }) => translate("report/episode", { since: at(fromMs), length: length(untilMs - fromMs) }));
   return {
     level: one.finding.level,
     fromMs: one.fromMs,
-    since: formatter.at(one.fromMs),
-    lengthMs: one.untilMs - one.fromMs,
-    length: formatEventLength(formatter, one),
+    since: at(one.fromMs),
+    lengthMs,
+    length: formatEventLength(formatter, { fromMs: 0, untilMs: lengthMs, end: one.end }),
     what: formatter.finding(one.finding),
-    more: one.times > 1 ? [formatter.translate("report/times", { count: one.times })] : [],
+    more: one.times > 1 ? [translate("report/times", { count: one.times }), ...episodes] : [],
   };
 }
 

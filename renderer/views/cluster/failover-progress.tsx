@@ -1,6 +1,6 @@
 import type { ReactElement, ReactNode } from "react";
 import { listChecklistSteps } from "../../../contract/logic/checklist";
-import { judgeService } from "../../../contract/logic/service";
+import { isServed, judgeService } from "../../../contract/logic/service";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { HealthLevelIcon } from "../../components/level-icon";
 import { useTranslator } from "../../i18n/translator";
@@ -25,13 +25,13 @@ export function FailoverProgress({ leaderChange, away, label, children }: Failov
   const steps = listChecklistSteps(checklist);
   const level = assessment.level === "critical" ? "critical" : "degraded";
   const mayMissLeader = steps.some(({ name, state }) => name === "redirect" && state === "open");
-  const isServed = !mayMissLeader && judgeService(assessment) === "all";
+  const areClientsServed = !mayMissLeader && isServed(judgeService(assessment));
   return (
     <section className="incident work" data-level={level} aria-label={label}>
       <HealthLevelIcon level={level} size={22} />
       <div>
         <h2>{t("ui/checklist.replaced", { successor: change.target, members: formatNameList(away) })}</h2>
-        {isServed && <p>{t("ui/checklist.served")}</p>}
+        {areClientsServed && <p>{t("ui/checklist.served")}</p>}
       </div>
       {incidentId !== null && (
         <button type="button" className="plain-button link" onClick={() => navigate({ kind: "incident", incidentId })}>

@@ -4,7 +4,6 @@ import { memo, type ReactElement } from "react";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import type { EventHistory } from "../../../contract/model/history/event-history";
-import type { HealthSpan } from "../../../contract/logic/health-spans";
 import { buildEventTimeline, getTimelineEventLevel, type TimelineEvent } from "../../../contract/logic/timeline";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
@@ -27,6 +26,7 @@ import {
   type TimelineMarker,
   type PositionedTimelineMarker,
 } from "./timeline-model";
+import type { HealthSpan } from "../../../contract/logic/history/health-spans";
 
 interface TimelineProps {
   readonly clusterId: string;

@@ -1,10 +1,10 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { HealthLevelSpan } from "../../charts/history-model";
 import type { DailyHealth } from "../../state/daily-health";
+import type { HealthSpan } from "../../../contract/logic/history/health-spans";
 
 export interface UnhealthyPeriod {
   readonly cluster: ClusterSummary;
-  readonly span: HealthLevelSpan;
+  readonly span: HealthSpan;
   /**
    * How the problem ended. `over`: it was resolved. `changed`: the cluster moved to a different unhealthy level.
    * `lasts`: it is still ongoing. `unseen`: monitoring stopped before it ended.
@@ -12,7 +12,7 @@ export interface UnhealthyPeriod {
   readonly end: "over" | "changed" | "lasts" | "unseen";
 }
 
-const problemLevels = ["critical", "degraded", "unknown"];
+const problemLevels = ["critical", "degraded", "slow", "unknown"];
 
 /** Lists the periods since `sinceMs` in which a cluster's health was critical, degraded or unknown, newest first. */
 export function listProblemsSince(
@@ -33,11 +33,14 @@ export function listProblemsSince(
 }
 
 function classifyProblemEnd(
-  span: HealthLevelSpan,
-  next: HealthLevelSpan | undefined,
+  span: HealthSpan,
+  next: HealthSpan | undefined,
   now: ClusterSummary,
 ): UnhealthyPeriod["end"] {
-  if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
+  if (next === undefined) {
+    const isSame = now.level === span.level || (span.level === "slow" && now.level !== "ok");
+    return isSame && now.staleAfterMs > 0 ? "lasts" : "unseen";
+  }
   if (next.fromMs > span.untilMs) return "unseen";
   return problemLevels.includes(next.level) ? "changed" : "over";
 }

@@ -60,7 +60,7 @@ export function ProblemsSinceLastVisit({ fleet }: { readonly fleet: readonly Clu
             >
               <Timestamp atMs={span.fromMs} />
             </button>
-            <HealthLevelIcon level={span.level} />
+            <HealthLevelIcon level={span.level === "slow" ? "degraded" : span.level} />
             <span>
               <button
                 type="button"

@@ -1,9 +1,9 @@
 import { useEffect, useState } from "react";
-import { listHealthSpans } from "../../../contract/logic/health-spans";
-import { summarizePeriod } from "../../../contract/model/history/period";
 import { request } from "../../api";
 import { useStore } from "../../state/store";
 import type { DailyHealth } from "../../state/daily-health";
+import { listHealthSpans } from "../../../contract/logic/history/health-spans";
+import { buildServiceRecord } from "../../../contract/logic/history/service-record";
 
 /**
  * Returns each cluster's health over the last 24 hours with exact start and end times, from the event history. The same
@@ -23,7 +23,7 @@ export function useDailyHealthFromEvents(
       const reply = fullSpan === undefined ? null : await request("past:read", { clusterId, ...fullSpan });
       if (fullSpan === undefined || reply?.ok !== true || reply.value.problem !== null) return [];
       const runs = Object.values(useStore.getState().runs).filter((run) => run.clusterId === clusterId);
-      const spans = listHealthSpans(summarizePeriod(reply.value, runs));
+      const spans = listHealthSpans(buildServiceRecord(reply.value, runs).intervals);
       return spans.length === 0 ? [] : [[clusterId, { fullSpan, spans }]];
     };
     void Promise.all(idsKey.split("\n").map(read)).then(

@@ -97,6 +97,11 @@ export function IncidentView({ incidentId }: { readonly incidentId: string }): R
             {details.tasks.length === 0 && <p className="dim why">{t("incident/tasks.none")}</p>}
             <TaskList tasks={details.tasks} incidentId={incidentId} reload={reload} />
           </IncidentSection>
+          {details.service.length > 0 && (
+            <IncidentSection title="incident/got">
+              <EntryList entries={details.service} namesClusters={clusters.length > 1} />
+            </IncidentSection>
+          )}
           <IncidentSection title="incident/losses">
             <StatementList statements={details.losses} />
           </IncidentSection>
@@ -180,17 +185,10 @@ function Timeline({
   );
 }
 
-function MetricsAround({
-  details: { charts, clusters, detectedMs, untilMs },
-}: {
-  readonly details: IncidentDetails;
-}): ReactElement {
+function MetricsAround({ details: { charts, clusters } }: { readonly details: IncidentDetails }): ReactElement {
   const { t } = useTranslator();
   const openLogs = useOpenLogs(clusters[0]?.clusterId ?? "");
-  const annotations = useMemo(
-    () => ({ week: null, events: [], outages: charts?.outages ?? [{ fromMs: detectedMs, untilMs }] }),
-    [charts, detectedMs, untilMs],
-  );
+  const annotations = useMemo(() => ({ week: null, events: [], outages: charts?.outages ?? [] }), [charts]);
   if (charts === null) return <p className="dim why">{t("incident/charts.none")}</p>;
   const { specs, history, window } = charts;
   return (

@@ -63,7 +63,7 @@ export function IncidentsView(): ReactElement {
               </span>
             ))}
           </div>
-          {sorted.map(({ incidentId, detectedMs, untilMs, lengthMs, clusters, summary, state, severity }) => (
+          {sorted.map(({ incidentId, detectedMs, lengthMs, clusters, summary, state, severity }) => (
             <div key={incidentId} role="row" className="leads">
               <span role="cell" className="dim">
                 <Timestamp atMs={detectedMs} />
@@ -83,7 +83,7 @@ export function IncidentsView(): ReactElement {
               <span role="cell">
                 {severity === "takeover"
                   ? t("ui/incident.between-polls")
-                  : formatValueWithUnit(Math.max(1_000, lengthMs ?? untilMs - detectedMs), "duration", language)}
+                  : formatValueWithUnit(Math.max(1_000, lengthMs), "duration", language)}
               </span>
               <span role="cell">
                 <IncidentStateTag state={state} />

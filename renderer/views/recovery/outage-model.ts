@@ -1,38 +1,22 @@
+import { listIncidents, wasRecoveryRunningAt } from "../../../contract/logic/history/incidents";
+import { buildServiceRecord } from "../../../contract/logic/history/service-record";
 import type { EventHistory } from "../../../contract/model/history/event-history";
-import {
-  isPlannedOutage,
-  listIncidents,
-  wasRecoveryRunningAt,
-  type Incident,
-} from "../../../contract/model/history/period";
+import type { Incident } from "../../../contract/model/history/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 
 /**
- * Returns the incident that was in progress at `atMs`, or null if there was none or the cluster was not being
- * monitored.
+ * Returns the outage that was in progress when a run was approved, or else one that began during the run, or else the slow
+ * period in which it was approved. Returns null if there was none, or if the cluster was not being monitored.
  */
-export function findOutageAt(
-  history: Pick<EventHistory, "episodes">,
-  atMs: number,
-  runs: readonly RunRecord[] = [],
-): Incident | null {
-  // Returns true if the incident includes `atMs`. An ongoing incident has no end time yet, so it includes any time
-  // after its start.
-  const coversTime = ({ fromMs, untilMs, end }: Incident): boolean =>
-    fromMs <= atMs && (end === "lasts" || untilMs > atMs);
-  return listIncidents(history, runs).find(coversTime) ?? null;
-}
-
-/**
- * Returns the outage that was in progress when a recovery run was approved, or else one that began during the run.
- * `isPlanned` is true if planned work, such as a switchover, caused it.
- */
-export function findOutageForRun(
-  history: Pick<EventHistory, "episodes">,
-  run: RunRecord,
-): (Incident & { readonly isPlanned: boolean }) | null {
-  const outage =
-    findOutageAt(history, run.approvedAt, [run]) ??
-    listIncidents(history, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
-  return outage === undefined ? null : { ...outage, isPlanned: isPlannedOutage(outage) };
+export function findOutageForRun(history: Pick<EventHistory, "episodes">, run: RunRecord): Incident | null {
+  const all = listIncidents(buildServiceRecord(history, [run]), { isComplete: true });
+  const outages = all.filter((one) => one.downMs > 0 || (one.criticalMs > 0 && one.slowMs === 0));
+  const wasInProgress = ({ fromMs, untilMs, end }: Incident): boolean =>
+    fromMs <= run.approvedAt && (end === "lasts" || untilMs > run.approvedAt);
+  return (
+    outages.find(wasInProgress) ??
+    outages.find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs)) ??
+    all.find((one) => one.slowMs > 0 && wasInProgress(one)) ??
+    null
+  );
 }

@@ -11,7 +11,6 @@ import {
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { getShownLevel } from "../../../contract/logic/findings";
-import { maxAftermathMs } from "../../../contract/logic/outages";
 import { assessRunLoss } from "../../../contract/logic/data-loss";
 import { findClientRedirect } from "../../../contract/logic/statements/client-redirect";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -20,7 +19,6 @@ import type { EventHistory, TimeInterval } from "../../../contract/model/history
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { findSuccessCaveat, getRunStateKey, hasLostData, listRunNotes } from "../../../contract/logic/run-caveat";
 import { buildEventTimeline } from "../../../contract/logic/timeline";
-import { getIncidentLengthMs } from "../../../contract/model/history/period";
 import { FoldedLine } from "../../components/folded-line";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useEventText } from "../../i18n/event-text";
@@ -36,6 +34,10 @@ import { findOutageForRun } from "./outage-model";
 import { MissingRollback } from "./run-controls";
 import { RunSteps } from "./run-steps";
 import { RunNotes } from "./run-notes";
+import { maxAftermathMs } from "../../../contract/logic/history/outages";
+import { isPlannedOutage } from "../../../contract/logic/history/incidents";
+import { describeLength } from "../../../contract/logic/statements/incident";
+import type { Incident } from "../../../contract/model/history/period";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -164,7 +166,7 @@ function useRunTimeline(
   run: RunRecord,
   { clusterId }: Assessment,
 ): { readonly downFor: string | null; readonly lines: readonly TimelineEntry[] } {
-  const { t, translateMessage, language } = useTranslator();
+  const { t, translateMessage } = useTranslator();
   const { title } = useActionLabels();
   // For a run from the last 30 minutes, load one hour of events instead of a day, because the shorter history is
   // refreshed more often.
@@ -172,12 +174,8 @@ function useRunTimeline(
   const history = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
   const outage = history === null ? null : findOutageForRun(history, run);
   const cause = useOutageCause(history, outage);
-  const length =
-    outage === null ? null : formatValueWithUnit(Math.max(1_000, getIncidentLengthMs(outage)), "duration", language);
-  const measure = outage?.downMs ? "refused" : "critical";
-  const unplanned = outage?.end === "over" ? `ui/${measure}-for` : `ui/${measure}-at-least`;
   const lines: readonly (TimelineEntry | null)[] = [
-    outage === null || outage.isPlanned
+    outage === null || isPlannedOutage(outage) || outage.downMs + outage.criticalMs === 0
       ? null
       : {
           atMs: outage.fromMs,
@@ -221,9 +219,15 @@ function useRunTimeline(
         },
   ];
   return {
-    downFor: length === null ? null : t(outage?.isPlanned === true ? "ui/planned-for" : unplanned, { length }),
+    downFor: outage === null ? null : t(chooseLengthCode(outage), describeLength(outage)),
     lines: lines.filter((one) => one !== null).sort((one, other) => one.atMs - other.atMs),
   };
+}
+
+function chooseLengthCode(outage: Incident): `ui/${"planned" | "refused" | "slow" | "critical"}-for` {
+  if (isPlannedOutage(outage)) return "ui/planned-for";
+  if (outage.downMs > 0) return "ui/refused-for";
+  return outage.slowMs > 0 ? "ui/slow-for" : "ui/critical-for";
 }
 
 /** Describes the first critical finding of an outage. Returns null if none was recorded. */

@@ -1,11 +1,11 @@
 import { findChecklistRun, type ChecklistInput } from "../../../contract/logic/checklist";
-import { maxAftermathMs } from "../../../contract/logic/outages";
 import { isRedirectConfirmed } from "../../../contract/logic/statements/client-redirect";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { useTranslator } from "../../i18n/translator";
 import { useStore } from "../../state/store";
 import { useIncident, useIncidentList } from "../incidents/use-incidents";
+import { maxAftermathMs } from "../../../contract/logic/history/outages";
 
 export type LeaderChange = Pick<ChecklistInput, "assessment" | "change" | "runs">;
 

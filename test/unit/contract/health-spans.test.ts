@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
-import { listHealthSpans } from "../../../contract/logic/health-spans";
-import { getIncidentLengthMs, summarizePeriod } from "../../../contract/model/history/period";
 import { rateCells } from "../../../main/reporting/report/first-page/health-strip";
+import { listHealthSpans } from "../../../contract/logic/history/health-spans";
+import { getIncidentLengthMs } from "../../../contract/logic/history/incidents";
+import { summarizePeriod } from "../../../contract/logic/history/period";
 
 const level = (from: number, until: number, told) => ({
   fromMs: from * 1_000,
@@ -22,7 +23,7 @@ it("draws as much red as the incident is long, although a second leader followed
     level(80, 100, { level: "ok", service: "all" }),
   ]);
   expect(period.incidents.map(getIncidentLengthMs)).toEqual([38_000]);
-  expect(listHealthSpans(period).map((one) => `${one.level} ${one.untilMs / 1_000}`)).toEqual([
+  expect(listHealthSpans(period.levels).map((one) => `${one.level} ${one.untilMs / 1_000}`)).toEqual([
     "ok 20",
     "critical 58",
     "degraded 80",
@@ -47,6 +48,6 @@ it("draws a leader that is probably down in red, and a partial outage as degrade
     level(80, 100, { level: "unknown", service: "unknown" }),
     { fromMs: 80_000, untilMs: 100_000, end: "lasts", told: { kind: "finding", finding } },
   ]);
-  expect(listHealthSpans(period).map((one) => one.level)).toEqual(["degraded", "ok", "critical"]);
+  expect(listHealthSpans(period.levels).map((one) => one.level)).toEqual(["degraded", "ok", "critical"]);
   expect(rateCells(period, { cells })).toEqual(["degraded", "ok", "ok", "ok", "outage"]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { getWorstLevelInPeriod, summarizePeriod } from "../../../contract/model/history/period";
 import type { EventHistory } from "../../../contract/model/history/event-history";
+import { getWorstLevelInPeriod, summarizePeriod } from "../../../contract/logic/history/period";
 
 const dayMs = 86_400_000;
 

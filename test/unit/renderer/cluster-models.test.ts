@@ -12,7 +12,7 @@ import {
 } from "../../../renderer/views/cluster/servers-model";
 import { splitAtGaps } from "../../../renderer/charts/history-model";
 import { selectWorkloadMetric, computeWorkloadPoints } from "../../../renderer/views/cluster/timeline-model";
-import { findOutageAt } from "../../../renderer/views/recovery/outage-model";
+import { findOutageForRun } from "../../../renderer/views/recovery/outage-model";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 const recorded = (engine: string, name: string): Assessment =>
@@ -97,6 +97,9 @@ describe("outage duration", () => {
     end,
     told: { kind: "level", level },
   });
+
+  const findOutageAt = (history, approvedAt) =>
+    findOutageForRun(history, { approvedAt, endedAt: approvedAt, traits: [] });
 
   it("spans a brief healthy period without counting that period", () => {
     const episodes = [

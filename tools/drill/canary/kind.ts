@@ -1,8 +1,6 @@
 // Compares the downtime and the losses that a canary records with those of the drill's client.
 import { setTimeout as pause } from "node:timers/promises";
 import { dataLostCode } from "../../../contract/logic/findings";
-import type { EventHistory } from "../../../contract/model/history/event-history";
-import { summarizePeriod } from "../../../contract/model/history/period";
 import type { LabConsole } from "../../lab/console";
 import { createDice } from "../dice";
 import type { DrillTarget } from "../drill-target";
@@ -15,6 +13,8 @@ import { drillTargets } from "../targets";
 import { requireWrite, writeIntervalMs, type Writer } from "../writer";
 import type { AcknowledgedWrite } from "../writes";
 import { canaryFaults } from "./faults";
+import { summarizePeriod } from "../../../contract/logic/history/period";
+import { describeHistory } from "../evidence";
 
 const toleranceMs = 2_000;
 const settleMs = 5_000;
@@ -85,13 +85,6 @@ async function waitUntilSettled(evenkeel: LabConsole, writer: Writer): Promise<s
   }, patienceMs);
   await pause(settleMs);
   return requireWrite(writer, patienceMs);
-}
-
-function describeHistory({ episodes, fromMs }: EventHistory): readonly string[] {
-  return episodes.map(({ told, ...span }) => {
-    const what = told.kind === "finding" ? told.finding.code : JSON.stringify(told);
-    return `${span.fromMs - fromMs} to ${span.untilMs - fromMs} ms: ${what}`;
-  });
 }
 
 /** An outage begins at any moment of the client's own pause between two writes, so half of that pause is no downtime. */

@@ -1,8 +1,10 @@
 // Compares the pages and the recorded downtime with the pauses between the client's writes.
-import { getIncidentLengthMs, summarizePeriod } from "../../../contract/model/history/period";
 import { harms } from "./harms";
 import { noHarm, someHarm, type Range } from "./judge";
 import type { Scene } from "./scene";
+import { getIncidentLengthMs } from "../../../contract/logic/history/incidents";
+import { summarizePeriod } from "../../../contract/logic/history/period";
+import { readReportedDowntime } from "../report/read-report";
 
 /** A shorter pause is the client's own rhythm. */
 const shortestPauseMs = 5_000;
@@ -66,7 +68,7 @@ export async function compareDowntime(scene: Scene, fromMs: number, isPlanned: b
   const period = { fromMs: Math.round(performance.timeOrigin + fromMs), untilMs: Date.now() };
   const history = await evenkeel.ask("past:read", { clusterId, ...period });
   const runs = await evenkeel.ask("recovery:runs", { clusterId });
-  const { availableMs, partialMs, unavailableMs, suspectedMs, blindMs, planned = [] } = summarizePeriod(history, runs);
+  const { availableMs, partialMs, unavailableMs, suspectedMs, blindMs, planned } = summarizePeriod(history, runs);
   scene.quote({
     source: "service: availability",
     said: JSON.stringify({ availableMs, partialMs, unavailableMs, suspectedMs, blindMs }),
@@ -76,12 +78,22 @@ export async function compareDowntime(scene: Scene, fromMs: number, isPlanned: b
   });
 
   const { incidents } = await evenkeel.ask("incidents:list", { clusterId, fromMs: period.fromMs });
-  const incidentMs = incidents.reduce((sum, { lengthMs = 0 }) => sum + lengthMs, 0);
+  const outages = incidents.filter(({ severity }) => severity !== "slow");
+  const incidentMs = outages.reduce((sum, { lengthMs }) => sum + lengthMs, 0);
   const recordedMs = planned.reduce((sum, one) => sum + getIncidentLengthMs(one), incidentMs);
   scene.quote({
     source: "service: incidents",
     said: JSON.stringify({ recordedMs, blindMs, incidents: incidents.map(({ summary }) => summary) }),
     about: [harms.downtimeMs],
     claim: { min: recordedMs, max: recordedMs + blindMs },
+  });
+
+  const { minMs, maxMs, doubtMs } = await readReportedDowntime(evenkeel, clusterId, period.fromMs);
+  scene.quote({
+    source: "service: exported report",
+    said: JSON.stringify({ minMs, maxMs, doubtMs }),
+    about: [harms.downtimeMs],
+    claim: { min: minMs, max: maxMs + doubtMs },
+    mayOverstate: false,
   });
 }

@@ -53,10 +53,10 @@ const listIncidentsCommand: CliCommandUsingBackend = {
       "incident/column.clusters",
       "report/happened",
     ] as const;
-    const rows = incidents.map(({ incidentId, detectedMs, untilMs, lengthMs, state, clusters, summary }) => [
+    const rows = incidents.map(({ incidentId, detectedMs, lengthMs, state, clusters, summary }) => [
       incidentId,
       at(detectedMs),
-      length(lengthMs ?? untilMs - detectedMs),
+      length(lengthMs),
       translate(`incident/state.${state}`),
       formatNameList(clusters.map((one) => one.name)),
       joinClauses(summary.map(translateMessage), language),

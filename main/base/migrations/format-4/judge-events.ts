@@ -1,10 +1,8 @@
 // Gives old events the verdict that a poll now stores: what caused a finding, and which work explained it.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { uniteIntervals } from "../../../../contract/logic/downtime";
 import { isSameFinding, listFindingsCausedBy, listRootCauseFindings } from "../../../../contract/logic/findings";
 import { plannedStopCode } from "../../../../contract/logic/platform";
 import { settleMs } from "../../../../contract/logic/run-effects";
-import { listDowntimeEpisodes } from "../../../../contract/logic/service-history";
 import { listFindingSpans } from "../../../../contract/logic/timeline";
 import { hasRecoveryTrait } from "../../../../contract/logic/traits";
 import type { Finding, FindingIdentity } from "../../../../contract/model/health";
@@ -14,11 +12,14 @@ import {
   type HistoryEvent,
   type TimeInterval,
 } from "../../../../contract/model/history/event-history";
-import { wasRecoveryRunningAt } from "../../../../contract/model/history/period";
 import type { RunRecord } from "../../../../contract/model/recovery";
 import { findRunOfOutage, wasRunSideEffect } from "./run-rules";
 import { listStoredTraits } from "./stored-names";
 import { addFindingTraits } from "./traits";
+import { uniteIntervals } from "../../../../contract/logic/history/intervals";
+import { wasRecoveryRunningAt } from "../../../../contract/logic/history/incidents";
+import { listPolledIntervals } from "../../../../contract/logic/history/service-record";
+import { isDowntime } from "../../../../contract/logic/service";
 
 export interface StoredEpisode extends EventActivePeriod {
   readonly key: string;
@@ -80,9 +81,9 @@ function listPlannedOutages(
   episodes: StoredEpisode[],
   runs: readonly RunRecord[],
 ): readonly (TimeInterval & { readonly plannedWork: Message })[] {
-  const critical = episodes.filter(({ told }) => told.kind === "level" && told.level === "critical");
+  const disrupted = listPolledIntervals(episodes).filter((one) => one.level === "critical" || isDowntime(one));
   const judged = episodes.filter((one) => one.told.kind === "level" && !isUnjudged(one));
-  return uniteIntervals([...critical, ...listDowntimeEpisodes({ episodes })]).flatMap((outage) => {
+  return uniteIntervals(disrupted).flatMap((outage) => {
     if (judged.some((one) => intervalsOverlap(one, outage, -1))) return [];
     const own = runs.filter(
       (run) =>

@@ -3,8 +3,8 @@ import { actsOnMember, listStepsInEffect, settleMs } from "../../../../contract/
 import { hasFindingTrait, hasRecoveryTrait, isLeaderChange } from "../../../../contract/logic/traits";
 import type { Finding } from "../../../../contract/model/health";
 import type { EventActivePeriod, EventHistory } from "../../../../contract/model/history/event-history";
-import { maxRunMs } from "../../../../contract/model/history/period";
 import type { RunRecord } from "../../../../contract/model/recovery";
+import { maxRunMs } from "../../../../contract/logic/history/incidents";
 
 type EndedInterval = Omit<EventActivePeriod, "told">;
 type Outage = EndedInterval & { readonly runs: readonly RunRecord[] };

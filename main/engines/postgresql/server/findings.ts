@@ -40,7 +40,12 @@ export function createPostgresqlServerFindings<S>(
       consequences: ["some-clients-refused eventually"],
       checks: clients,
     },
-    ConnectionsUsedUp: { level: "critical", consequences: ["some-clients-refused now"], checks: clients },
+    ConnectionsUsedUp: {
+      level: "critical",
+      consequences: ["some-clients-refused now"],
+      explains: [`${engine}/ConnectionsNearLimit`],
+      checks: clients,
+    },
     IdleInTransaction: { level: "watch", consequences: [], checks: [checkHolder(topology, "idle-session")] },
     LockTableFull: {
       level: "critical",
@@ -60,7 +65,12 @@ export function createPostgresqlServerFindings<S>(
       checks: "states-its-cause",
     },
     PrimaryNotArchiving: { level: "degraded", consequences: ["data-lost on-restore"], checks: "states-its-cause" },
-    QueuedBehindLock: { level: "watch", consequences: ["some-clients-refused now"], checks: "states-its-cause" },
+    QueuedBehindLock: {
+      level: "watch",
+      traits: ["slowness"],
+      consequences: ["some-clients-refused now"],
+      checks: "states-its-cause",
+    },
     ReplayPaused: {
       level: "degraded",
       kind: "data",

@@ -22,6 +22,8 @@ export interface PostgresqlHealthStats extends DiskWriteProgress {
   readonly isReadOnlyForAll?: true;
   /** The databases and roles that have reached their own CONNECTION LIMIT, or null if there are none. */
   readonly exhaustedLimits: string | null;
+  /** The slots of max_connections that an ordinary account cannot take. */
+  readonly reservedConnections?: number;
   readonly requestCounters?: RequestCounters;
   readonly sessionCount?: number;
   readonly signs?: ChangeSigns;
@@ -43,6 +45,8 @@ export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_data
   UNION ALL SELECT 'ROLE ' || rolname FROM pg_roles r WHERE rolconnlimit > 1 AND NOT (rolsuper OR rolreplication)
    AND rolconnlimit <= (SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type = 'client backend')
  ) limits(name)) AS exhausted_limits,
+ current_setting('superuser_reserved_connections')::int
+  + coalesce(current_setting('reserved_connections', true)::int, 0) AS reserved_connections,
  ${changeSignsSelectSql},
  ${walMarksSelectSql},
  ${walFlushProgressSelectSql}`;
@@ -64,6 +68,7 @@ export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
     oldestMultixactAge: number("multixact_age"),
     checksumFailures: number("checksum_failures"),
     exhaustedLimits: row.has("exhausted_limits") ? row.textOrNull("exhausted_limits") : null,
+    ...(row.has("reserved_connections") && { reservedConnections: row.number("reserved_connections") }),
     startsReadOnly: isReadOnlyExpected && row.flag("starts_read_only"),
     ...(row.has("read_only_for_all") && row.flag("read_only_for_all") && { isReadOnlyForAll: true }),
   };

@@ -188,6 +188,13 @@ function isOutOfConnections(work: Reading<unknown>): boolean {
   return /sorry, too many clients|remaining connection slots/.test(String(work.reason.facts["problem"]));
 }
 
+/** Evenkeel is connected already, or has a reserved slot, so its own login does not show this. */
+function areOrdinarySlotsTaken(work: PostgresqlServer["work"]): boolean {
+  if (work.kind !== "value" || work.value.activity === null) return false;
+  const { maxConnections, reservedConnections = 0, activity } = work.value;
+  return activity.connectionCount >= maxConnections - reservedConnections;
+}
+
 /** Returns true if the server cannot be queried for a reason that has a finding of its own. */
 export function isExhausted(work: Reading<unknown>): boolean {
   return isOutOfConnections(work) || (work.kind !== "value" && isLockTableFull(work.reason.facts));
@@ -245,11 +252,12 @@ export function createWorkloadHealthRules<S>(
           .filter(({ role }) => role === "primary")
           .flatMap(detectOldPreparedTransactions),
     },
-    createServerRule("ConnectionsUsedUp", ({ work, role }) =>
-      isOutOfConnections(work)
-        ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }
-        : null,
-    ),
+    createServerRule("ConnectionsUsedUp", ({ work, role }) => {
+      const isUnreadable = isOutOfConnections(work);
+      if (!isUnreadable && !areOrdinarySlotsTaken(work)) return null;
+      // While the server can be read, the work that its clients lose decides whether this is critical.
+      return { facts: {}, by: work.evidence, ...((role === "standby" || !isUnreadable) && { level: "degraded" }) };
+    }),
     createServerRule("LockTableFull", ({ work, role }) =>
       work.kind !== "value" && isLockTableFull(work.reason.facts)
         ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }

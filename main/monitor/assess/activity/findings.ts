@@ -3,7 +3,7 @@ import type { Message, MessageCode } from "../../../../contract/i18n/message";
 import { mergeSpans } from "../../../../contract/logic/activity";
 import { shorten } from "../../../../contract/logic/parts";
 import type { ActivitySpan } from "../../../../contract/model/activity";
-import type { Finding, NamedMetric } from "../../../../contract/model/health";
+import type { FeltTime, Finding, NamedMetric } from "../../../../contract/model/health";
 import { unnamedError, type ServerActivity } from "../../../engines/api/activity";
 import type { EngineMember } from "../../../engines/api/member";
 import type { DetectedProblem, HealthRule } from "../../../engines/api/rules";
@@ -20,9 +20,12 @@ export interface JudgedServer {
   /** The clients' requests per second in the last polls. */
   readonly requestsPerSecond: number | null;
   readonly recent: Pick<ServerHistory, "steps" | "minutes">;
+  /** What the counters show since the previous poll, if they were read in both. */
+  readonly span?: ActivitySpan | undefined;
+  readonly failingTime?: FeltTime | undefined;
 }
 
-type Description = Pick<DetectedProblem, "facts" | "level" | "traits">;
+type Description = Pick<DetectedProblem, "facts" | "level" | "traits" | "felt">;
 
 const minRecurringDays = 2;
 
@@ -53,7 +56,7 @@ export const activityRules: readonly HealthRule<readonly JudgedServer[]>[] = [
   createRule("assess/LostUnderLoad", "watch", ({ verdict: { lostUnderLoad: facts } }) => facts && { facts }),
 ];
 
-function describeFailures({ server, verdict: { failing } }: JudgedServer): Description | undefined {
+function describeFailures({ server, verdict: { failing }, failingTime }: JudgedServer): Description | undefined {
   if (failing === undefined) return undefined;
   const error = failing.cause?.facts["error"] ?? unnamedError;
   const facts = {
@@ -71,7 +74,12 @@ function describeFailures({ server, verdict: { failing } }: JudgedServer): Descr
     }),
   };
   const traits = "remedy" in facts ? (["states-cause"] as const) : [];
-  return { facts, traits, level: failing.isSevere ? "critical" : "degraded" };
+  return {
+    facts,
+    traits,
+    level: failing.isSevere ? "critical" : "degraded",
+    ...(failingTime && { felt: failingTime }),
+  };
 }
 
 function describeRefusals(refusals: Refusals | undefined): Description | undefined {
@@ -109,8 +117,9 @@ function describeSlowness({ verdict: { slow }, isRecurring }: JudgedServer): Des
     onsetAt: slow.sinceMs,
   };
   const traits = slow.cause === null || isOnlyLocated ? [] : (["states-cause"] as const);
-  if (isSevere) return { facts, traits, level: "critical" };
-  return { facts, traits, level: isRecurring || slow.isSlight ? "watch" : "degraded" };
+  const felt = { basis: "counters", fromMs: slow.sinceMs, untilMs: slow.endedMs ?? null } as const;
+  if (isSevere) return { facts, traits, felt, level: "critical" };
+  return { facts, traits, felt, level: isRecurring || slow.isSlight ? "watch" : "degraded" };
 }
 
 /** Each of `days` has the minutes around this time on an earlier day. A day that was slow throughout shows no habit. */

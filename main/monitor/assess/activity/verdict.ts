@@ -27,6 +27,8 @@ interface Trouble {
 
 interface SlowPeriod extends Trouble, Slowdown {
   readonly isStalled: boolean;
+  /** Set once the latest step was no longer slow. */
+  readonly endedMs?: number | undefined;
   /** True while the delay has been short, without a cause and without lost work. Nobody could act on an alert about it. */
   readonly isSlight?: boolean;
   /** Set if `calmMs` is not that of the calm, but of this earlier time. */
@@ -141,7 +143,10 @@ function judgeSlowness(situation: Situation): Verdict {
   const isIndexGone = markers.some(({ kind }) => kind === "index-dropped");
   const suffering = steps.filter((step) => findVictim(step, comparison, isIndexGone) !== null);
   const slowdown = findVictim(period, comparison, isIndexGone);
-  if (slowdown === null) return open !== undefined && suffering.length > 1 ? { slow: open } : { isBatch: true };
+  const last = suffering.at(-1);
+  const endedMs = last === undefined || last === steps.at(-1) ? undefined : last.startMs + last.observedMs;
+  if (slowdown === null)
+    return open !== undefined && suffering.length > 1 ? { slow: { ...open, endedMs } } : { isBatch: true };
   // One bad moment during a batch does not make a victim.
   if (open === undefined && suffering.length <= steps.length / 2) return {};
 
@@ -154,7 +159,8 @@ function judgeSlowness(situation: Situation): Verdict {
   const isBearable =
     slowdown.timeMs - slowdown.calmMs < slight.addedMs && getRateShare(period, calm) > slight.rateShare;
   const isSlight = isBearable && cause === null && open?.isSlight !== false;
-  return { slow: { ...slowdown, sinceMs, cause, isStalled, isSlight, isSevere: isSevere || open?.isSevere === true } };
+  const trouble = { sinceMs, endedMs, cause, isSevere: isSevere || open?.isSevere === true };
+  return { slow: { ...slowdown, ...trouble, isStalled, isSlight } };
 }
 
 function judgeCreep(situation: Situation): Verdict["slow"] {

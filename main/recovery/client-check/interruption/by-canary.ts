@@ -1,8 +1,8 @@
 // Measures the interruption of a run by the canary's writes, which come five times as often meanwhile.
-import { uniteIntervals } from "../../../../contract/logic/downtime";
 import type { WritePause } from "../../../../contract/model/client-check";
 import type { Interruption } from "../../../../contract/model/leader-change";
 import type { Canary, HurriedWrites } from "../canary/run";
+import { uniteIntervals } from "../../../../contract/logic/history/intervals";
 
 /** Ends the measurement. Returns null if the canary did not cover the whole run. */
 export type CanaryMeasurement = () => Promise<Interruption | null>;

@@ -1,7 +1,7 @@
 // Infers the interruption of a run from samples of the servers' own reports, where no canary has measured it.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Interruption } from "../../../../contract/model/leader-change";
-import { uniteIntervals } from "../../../../contract/logic/downtime";
+import { uniteIntervals } from "../../../../contract/logic/history/intervals";
 
 /** What one quick poll showed. The state held at some time between its start and its end. */
 export interface ServiceSample {

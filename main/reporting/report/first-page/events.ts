@@ -8,19 +8,14 @@ import { isWayBack } from "../../../../contract/logic/suggested-actions";
 import { hasRecoveryTrait } from "../../../../contract/logic/traits";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { intervalsOverlap } from "../../../../contract/model/history/event-history";
-import {
-  type Incident,
-  type PeriodSummary,
-  sumOverlapMs,
-  wasRecoveryRunningAt,
-} from "../../../../contract/model/history/period";
 import type { Report } from "../../../../contract/model/history/report";
 import type { LeaderChange } from "../../../../contract/model/leader-change";
 import type { RunRecord } from "../../../../contract/model/recovery";
-import { isDowntime } from "../../../../contract/logic/service-history";
-import { isOutage, listPolledPauses, sumDownMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import type { NumberedEvent, PeriodEvent, TonedText } from "./model";
+import type { Incident, PeriodSummary } from "../../../../contract/model/history/period";
+import { sumLengthsMs, sumOverlapMs } from "../../../../contract/logic/history/intervals";
+import { wasRecoveryRunningAt, isOutage, sumDownMs } from "../../../../contract/logic/history/incidents";
 
 type ClusterEvent = Omit<PeriodEvent, "clusterName">;
 
@@ -62,7 +57,7 @@ export function rankEvents(events: readonly NumberedEvent[]): readonly NumberedE
 
 function describeOutage(formatter: ReportFormatter, incident: Incident): ClusterEvent {
   const { fromMs, end, explanation } = incident;
-  const downMs = sumDownMs([incident]);
+  const { downMs } = incident;
   const length = formatter.length(downMs);
   const measured = end === "over" ? length : formatter.translate("report/at-least", { amount: length });
   return {
@@ -110,26 +105,20 @@ function describeOutcome({ translate, act, sentence }: ReportFormatter, incident
 
 function listFindingEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
   const { translate, translateMessage, length, has } = formatter;
-  const downtimes = (period.levels ?? []).filter((one) => one.level === "degraded" && isDowntime(one));
   return period.others.flatMap((span): readonly ClusterEvent[] => {
     const { finding, fromMs, end, isRunEffect } = span;
     if (isRunEffect === true) return [];
-    const lengthMs = sumOverlapMs([span], period);
+    const lengthMs = sumOverlapMs(span.episodes, period);
     const event = { fromMs, lengthMs, what: translateMessage(getShortFindingMessage(finding, has)) };
     if (finding.level === "unknown") {
       const downtime = { text: translate("report/possibly", { amount: length(lengthMs) }), tone: "unknown" } as const;
       return [{ ...event, kind: "possible-outage", outcome: "", downtime, loss: null }];
     }
     const isAftermath = period.incidents.some((one) => intervalsOverlap(one, { fromMs, untilMs: fromMs }, aftermathMs));
-    if (finding.level !== "degraded" || isAftermath) return [];
-    const downMs = sumOverlapMs(downtimes, {
-      fromMs: Math.max(fromMs, period.fromMs),
-      untilMs: Math.min(span.untilMs, period.untilMs),
-    });
-    if (lengthMs < minDegradedMs && downMs === 0) return [];
-    const downtime: TonedText = downMs > 0 ? { text: length(downMs), tone: "plain" } : describeNone(formatter);
-    const outcome = translate(`report/outcome.degraded.${end}`, { length: length(span.untilMs - fromMs) });
-    return [{ ...event, kind: "degraded", outcome, downtime, loss: null }];
+    if (finding.level === "watch" || isAftermath || lengthMs < minDegradedMs) return [];
+    if (finding.level === "critical" && finding.felt === undefined) return [];
+    const outcome = translate(`report/outcome.degraded.${end}`, { length: length(sumLengthsMs(span.episodes)) });
+    return [{ ...event, kind: "degraded", outcome, downtime: describeNone(formatter), loss: null }];
   });
 }
 
@@ -152,6 +141,10 @@ function listUnwatchedTakeovers(formatter: ReportFormatter, { between }: PeriodS
   });
 }
 
+function listPauses({ planned }: PeriodSummary, runs: readonly RunRecord[]): readonly Incident[] {
+  return planned.filter((outage) => runs.some((run) => wasRecoveryRunningAt(run, outage.fromMs)));
+}
+
 /** Lists the runs outside incidents that changed the leader, interrupted service or lost data. */
 function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
   const runs = period.between.runs.filter((run) => !isChargedToIncident(period, run));
@@ -159,7 +152,7 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
   const others = runs.filter(
     (run) =>
       !changes.some(({ runIds }) => runIds.includes(run.runId)) &&
-      (listPolledPauses(period, [run]).length > 0 || assessRunLoss(run).answer === "lost"),
+      (listPauses(period, [run]).length > 0 || assessRunLoss(run).answer === "lost"),
   );
   return [
     ...changes.map((change) => {
@@ -167,14 +160,14 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
       return describeLeaderChange(formatter, period, change, own);
     }),
     ...others.map((run): ClusterEvent => {
-      const lengthMs = sumDownMs(listPolledPauses(period, [run]));
+      const lengthMs = sumDownMs(listPauses(period, [run]));
       return {
         kind: "planned",
         fromMs: run.approvedAt,
         lengthMs,
         what: formatter.sentence(formatter.translate("report/planned-row", { act: formatter.act(run) })),
         outcome: "",
-        downtime: describePolledPause(formatter, period, run.approvedAt, lengthMs),
+        downtime: describePause(formatter, period, run.approvedAt, lengthMs),
         loss: toLossTotal(assessRunLoss(run)),
       };
     }),
@@ -184,10 +177,10 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
 /** Lists the interruptions by maintenance and handovers. One with a run has that run's line. */
 function listPlannedWorkEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
   const { translate, translateMessage, sentence } = formatter;
-  return (period.planned ?? []).flatMap(({ plannedWork, runs, fromMs, downMs = 0 }): readonly ClusterEvent[] => {
+  return period.planned.flatMap(({ plannedWork, runs, fromMs, downMs }): readonly ClusterEvent[] => {
     if (plannedWork === undefined || runs.some((run) => wasRecoveryRunningAt(run, fromMs))) return [];
     const what = sentence(translate("report/planned-row", { act: translateMessage(plannedWork) }));
-    const downtime = describePolledPause(formatter, period, fromMs, downMs);
+    const downtime = describePause(formatter, period, fromMs, downMs);
     return [{ kind: "planned", fromMs, lengthMs: downMs, what, outcome: "", downtime, loss: null }];
   });
 }
@@ -212,9 +205,9 @@ function describeLeaderChange(
   const measured = interruptions.flatMap((one) => (one.state === "measured" ? [one] : []));
   const seen = measured.filter(({ isBelowResolution }) => !isBelowResolution);
   const sumMs = (some: typeof measured): number => some.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  const pauses = listPolledPauses(period, runs);
-  const lengthMs = measured.length > 0 ? sumMs(seen) : sumDownMs(pauses);
-  const measuredText = seen.length > 0 ? length(lengthMs) : `< ${length(sumMs(measured))}`;
+  const pauses = listPauses(period, runs);
+  const lengthMs = pauses.length > 0 ? sumDownMs(pauses) : sumMs(seen);
+  const measuredText = lengthMs > 0 ? length(lengthMs) : `< ${length(sumMs(measured))}`;
   // A failover that paused a working cluster was planned, whatever its recovery is called.
   const shownKind = kind === "failover" && pauses.length > 0 ? "switchover" : kind;
   // An election may end a rehearsal on a third server.
@@ -229,19 +222,14 @@ function describeLeaderChange(
     downtime:
       measured.length > 0
         ? { text: measuredText, tone: "plain" }
-        : describePolledPause(formatter, period, startedAt, lengthMs),
+        : describePause(formatter, period, startedAt, lengthMs),
     loss: sumLosses(runs.map((run) => toLossTotal(assessRunLoss(run)))),
   };
 }
 
-function describePolledPause(
-  formatter: ReportFormatter,
-  period: PeriodSummary,
-  atMs: number,
-  lengthMs: number,
-): TonedText {
+function describePause(formatter: ReportFormatter, period: PeriodSummary, atMs: number, lengthMs: number): TonedText {
   if (lengthMs > 0) return { text: formatter.length(lengthMs), tone: "plain" };
-  const wasWatched = (period.levels ?? []).some((one) => intervalsOverlap(one, { fromMs: atMs, untilMs: atMs }));
+  const wasWatched = period.levels.some((one) => intervalsOverlap(one, { fromMs: atMs, untilMs: atMs }));
   return wasWatched
     ? { text: formatter.translate("report/cell.none-seen"), tone: "quiet" }
     : describeUnknown(formatter);
@@ -252,7 +240,7 @@ function listStopEvents(
   { translate, length, sentence }: ReportFormatter,
   period: PeriodSummary,
 ): readonly ClusterEvent[] {
-  const { stops = [] } = period;
+  const { stops } = period;
   return [...new Map(stops.map((one) => [one.at, one])).values()].map(({ operator, at, end }) => {
     const lengthMs = sumOverlapMs(
       stops.filter((one) => one.at === at),

@@ -1,17 +1,13 @@
 // The four figures of a cluster: availability, downtime, data lost and backup age.
 import { sumLosses } from "../../../../contract/logic/loss-total";
 import { summarizeBackups } from "../../../../contract/logic/statements/last-backup";
-import {
-  type LossTotal,
-  type PeriodSummary,
-  getStoppedMs,
-  isMostlyUnmonitored,
-} from "../../../../contract/model/history/period";
 import type { Report } from "../../../../contract/model/history/report";
-import { isOutage, measureDowntime, measureMinorOutagesMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { measureAvailablePercent } from "../scheduled/availability";
 import type { KeyFigure, PeriodEvent, TonedText } from "./model";
+import type { LossTotal, PeriodSummary } from "../../../../contract/model/history/period";
+import { getDownMs, getStoppedMs, isMostlyUnmonitored } from "../../../../contract/logic/history/period";
+import { sumDownMs, isOutage } from "../../../../contract/logic/history/incidents";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 /** "100% available" would mislead if it rested on less. */
@@ -21,7 +17,14 @@ export function hasHistory(period: PeriodSummary): boolean {
   const { watchedMs, incidents, suspectedMs, levelMs, partialMs, unavailableMs } = period;
   return (
     watchedMs >= minHistoryMs ||
-    incidents.length + suspectedMs + levelMs.critical + partialMs + unavailableMs + getStoppedMs(period) > 0
+    incidents.length +
+      suspectedMs +
+      levelMs.critical +
+      partialMs +
+      unavailableMs +
+      period.slowMs +
+      getStoppedMs(period) >
+      0
   );
 }
 
@@ -40,14 +43,14 @@ export function describeAvailability({ translate, length }: ReportFormatter, per
   return { label, text: `${percent}%`, tone: "plain", note };
 }
 
-function isMostlyMeasured({ measuredMs = 0, watchedMs }: PeriodSummary): boolean {
+function isMostlyMeasured({ measuredMs, watchedMs }: PeriodSummary): boolean {
   return measuredMs >= 0.95 * watchedMs;
 }
 
 export function describeDowntime({ translate, length }: ReportFormatter, period: PeriodSummary): KeyFigure {
   const label = translate("report/figure.downtime");
-  const { downMs, plannedMs } = measureDowntime(period);
-  const { suspectedMs, partialMs } = period;
+  const [downMs, plannedMs] = [getDownMs(period), sumDownMs(period.planned)];
+  const { suspectedMs, partialMs, slowMs } = period;
   const incidents = period.incidents.filter(isOutage);
   const unknown = { label, text: translate("report/level.unknown"), tone: "unknown" } as const;
   if (!hasHistory(period)) return { ...unknown, note: translate("report/note.not-monitored") };
@@ -65,7 +68,10 @@ export function describeDowntime({ translate, length }: ReportFormatter, period:
       label,
       text: translate("report/cell.none"),
       tone: "plain",
-      note: translate("report/note.while-monitored"),
+      note:
+        slowMs > 0
+          ? translate("report/note.slow", { length: length(slowMs) })
+          : translate("report/note.while-monitored"),
     };
 
   const figure = { label, text: length(downMs), tone: "plain" } as const;
@@ -75,7 +81,6 @@ export function describeDowntime({ translate, length }: ReportFormatter, period:
     return { ...figure, note: translate("report/note.partial", { length: length(Math.min(partialMs, downMs)) }) };
   if (incidents.length === 0 && plannedMs === downMs) return { ...figure, note: translate("report/note.all-planned") };
   if (plannedMs > 0) return { ...figure, note: translate("report/note.planned", { length: length(plannedMs) }) };
-  if (measureMinorOutagesMs(period) > 0) return { ...figure, note: translate("report/note.while-monitored") };
   return { ...figure, note: translate("report/note.in-outages", { count: incidents.length }) };
 }
 

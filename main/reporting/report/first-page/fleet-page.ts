@@ -1,16 +1,8 @@
-import { uniteIntervals } from "../../../../contract/logic/downtime";
 import { compareSeverity } from "../../../../contract/logic/level";
 import { describeReadiness } from "../../../../contract/logic/readiness";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { TimeInterval } from "../../../../contract/model/history/event-history";
-import {
-  getStoppedMs,
-  getWorstLevelInPeriod,
-  isMostlyUnmonitored,
-  sumOverlapMs,
-} from "../../../../contract/model/history/period";
 import type { Report } from "../../../../contract/model/history/report";
-import { isOutage, measureDowntime, measureMinorOutagesMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { countAnswers } from "../readiness/figures";
 import { measureAvailablePercent } from "../scheduled/availability";
@@ -21,6 +13,10 @@ import type { FirstPage, KeyFigure, PeriodEvent } from "./model";
 import { listFleetRisks } from "./open-risks";
 import { describeLosses, isAlarming } from "./sentence";
 import { shortenToWidth } from "./text-width";
+import { uniteIntervals, sumOverlapMs } from "../../../../contract/logic/history/intervals";
+import { getStoppedMs, getWorstLevelInPeriod, isMostlyUnmonitored } from "../../../../contract/logic/history/period";
+import { isOutage } from "../../../../contract/logic/history/incidents";
+import { isDowntime } from "../../../../contract/logic/service";
 
 const maxNoteNameWidth = 22;
 
@@ -106,7 +102,6 @@ function writeFleetSentences(
     ];
   }
   const affected = recorded.filter(({ period }) => period.incidents.some(isOutage));
-  const partlyDown = recorded.filter(({ period }) => measureMinorOutagesMs(period) > 0);
   const outages = affected.reduce((sum, { period }) => sum + period.incidents.filter(isOutage).length, 0);
   const uncertain = recorded.filter(
     ({ period }) => period.suspectedMs > 0 || (period.blindMs >= period.watchedMs / 2 && !isMostlyUnmonitored(period)),
@@ -114,7 +109,7 @@ function writeFleetSentences(
   const stopped = recorded.filter(({ period }) => getStoppedMs(period) > 0);
   const isPartial = reports.some(({ period }) => !hasHistory(period) || isMostlyUnmonitored(period));
   const quiet =
-    now.length + uncertain.length + partlyDown.length > 0
+    now.length + uncertain.length > 0
       ? []
       : [translate(isPartial ? "report/fleet.quiet-while-monitored" : "report/fleet.quiet", { all: reports.length })];
   return [
@@ -122,7 +117,6 @@ function writeFleetSentences(
     ...(outages === 0
       ? quiet
       : [translate("report/fleet.outages", { outages, count: affected.length, all: reports.length })]),
-    ...(partlyDown.length === 0 ? [] : [translate("report/fleet.partial", { names: listNames(partlyDown) })]),
     ...losses,
     ...(uncertain.length === 0 ? [] : [translate("report/fleet.untold", { count: uncertain.length })]),
     ...(stopped.length === 0 ? [] : [translate("report/fleet.stopped", { count: stopped.length })]),
@@ -176,8 +170,8 @@ function describeFleetDowntime(
   interval: TimeInterval,
 ): KeyFigure {
   const label = translate("report/figure.downtime");
-  const intervals = recorded.flatMap(({ period }) => measureDowntime(period).intervals);
-  const downMs = sumOverlapMs(uniteIntervals(intervals.map((one) => ({ ...one, end: "over" }))), interval);
+  const intervals = recorded.flatMap(({ period }) => period.levels.filter(isDowntime));
+  const downMs = sumOverlapMs(uniteIntervals(intervals), interval);
   if (downMs > 0) return { label, text: length(downMs), tone: "plain", note: translate("report/note.any-down") };
   const suspectedMs = Math.max(...recorded.map(({ period }) => period.suspectedMs));
   if (suspectedMs > 0)

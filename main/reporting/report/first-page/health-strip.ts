@@ -1,12 +1,21 @@
 // Divides a period into cells of a minute to a week, each with the worst state that the cluster had in it.
 import { getUtcOffsetMs, toInstantMs } from "../../../../contract/i18n/time-zone";
-import type { HealthLevel } from "../../../../contract/model/health";
 import type { TimeInterval } from "../../../../contract/model/history/event-history";
-import { type PeriodSummary, sumOverlapMs } from "../../../../contract/model/history/period";
-import { type HealthSpan, listHealthSpans } from "../../../../contract/logic/health-spans";
-import { isDowntime } from "../../../../contract/logic/service-history";
+import type { PeriodSummary } from "../../../../contract/model/history/period";
+import { sumOverlapMs } from "../../../../contract/logic/history/intervals";
+import { type StripColour, type HealthSpan, listHealthSpans } from "../../../../contract/logic/history/health-spans";
+import { isDowntime } from "../../../../contract/logic/service";
 
-export const cellStates = ["ok", "watch", "planned", "degraded", "outage", "partly-known", "unmonitored"] as const;
+export const cellStates = [
+  "ok",
+  "watch",
+  "planned",
+  "slow",
+  "degraded",
+  "outage",
+  "partly-known",
+  "unmonitored",
+] as const;
 export type CellState = (typeof cellStates)[number];
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
@@ -37,17 +46,17 @@ export function divideInterval({ fromMs, untilMs }: TimeInterval, timeZone: stri
 }
 
 export function rateCells(period: PeriodSummary, { cells }: Pick<CellGrid, "cells">): CellState[] {
-  const spans = listHealthSpans(period);
+  const spans = listHealthSpans(period.levels);
   return cells.map((cell) => rateCell(period, spans, cell));
 }
 
 function rateCell(period: PeriodSummary, spans: readonly HealthSpan[], cell: TimeInterval): CellState {
-  const { levels = [], planned = [], stops = [], others } = period;
+  const { levels, planned, stops, others } = period;
   const lengthMs = cell.untilMs - cell.fromMs;
   const touches = ({ fromMs, untilMs }: TimeInterval): boolean =>
     fromMs < cell.untilMs && (untilMs > cell.fromMs || fromMs >= cell.fromMs);
   const own = spans.filter(touches);
-  const measureMs = (level: HealthLevel): number =>
+  const measureMs = (level: StripColour): number =>
     sumOverlapMs(
       own.filter((one) => one.level === level),
       cell,
@@ -61,10 +70,11 @@ function rateCell(period: PeriodSummary, spans: readonly HealthSpan[], cell: Tim
   if (others.some((one) => one.finding.level === "unknown" && touches(one))) return "partly-known";
   if (
     measureMs("degraded") >= notableMs ||
-    levels.some((one) => one.level === "degraded" && isDowntime(one) && touches(one))
+    levels.some((one) => isDowntime(one) && one.plannedWork == null && touches(one))
   )
     return "degraded";
+  if (measureMs("slow") >= notableMs) return "slow";
   if (lengthMs - watchedMs + measureMs("unknown") >= notableMs) return "partly-known";
   if ([...planned, ...stops].some(touches)) return "planned";
-  return measureMs("watch") + measureMs("degraded") >= notableMs ? "watch" : "ok";
+  return measureMs("watch") + measureMs("degraded") + measureMs("slow") >= notableMs ? "watch" : "ok";
 }

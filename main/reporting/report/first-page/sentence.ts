@@ -7,12 +7,12 @@ import {
 } from "../../../../contract/logic/findings";
 import { findPlannedStop } from "../../../../contract/logic/platform";
 import { findAnswer } from "../../../../contract/logic/readiness";
-import { getStoppedMs, isMostlyUnmonitored, isPartialOutage } from "../../../../contract/model/history/period";
 import type { Report } from "../../../../contract/model/history/report";
-import { isOutage, measureDowntime, measureMinorOutagesMs, sumDownMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { formatLoss, hasHistory, sumEventLosses } from "./figures";
 import type { PeriodEvent } from "./model";
+import { getStoppedMs, isMostlyUnmonitored } from "../../../../contract/logic/history/period";
+import { isPartialOutage, isOutage, sumDownMs } from "../../../../contract/logic/history/incidents";
 
 export function isAlarming({ assessment, isStale }: Report): boolean {
   return !isStale && getAlarmLevel(assessment) === "critical";
@@ -74,27 +74,29 @@ function describeSurvival({ translate }: ReportFormatter, { readiness }: Report)
 function describePast({ translate, length }: ReportFormatter, { period }: Report): readonly string[] {
   const { suspectedMs, blindMs, levelMs, watchedMs } = period;
   const incidents = period.incidents.filter(isOutage);
-  const minorMs = measureMinorOutagesMs(period);
   const servedCount = period.incidents.length - incidents.length;
   const others = [
-    ...(minorMs > 0 ? [translate("report/answer.partial", { length: length(minorMs) })] : []),
     ...(suspectedMs > 0 ? [translate("report/answer.feared", { length: length(suspectedMs) })] : []),
     ...(servedCount > 0 ? [translate("report/answer.served", { count: servedCount })] : []),
   ];
+  const slow = period.slowMs > 0 ? [translate("report/answer.slow", { length: length(period.slowMs) })] : [];
   if (incidents.length > 0) {
     const downMs = sumDownMs(incidents);
     const measured = incidents.every(isPartialOutage) ? "report/sentence.partial-outages" : "report/sentence.outages";
     const code = downMs === 0 ? "report/sentence.brief-outages" : measured;
-    return [translate(code, { count: incidents.length, length: length(downMs) }), ...others];
+    return [translate(code, { count: incidents.length, length: length(downMs) }), ...others, ...slow];
   }
-  if (others.length > 0) return others;
+  if (others.length > 0) return [...others, ...slow];
   if (blindMs > 0 && blindMs >= watchedMs / 2) return [translate("report/sentence.unread")];
-  const plannedMs = measureDowntime(period).plannedMs + getStoppedMs(period);
+  const plannedMs = sumDownMs(period.planned) + getStoppedMs(period);
   return [
     isMostlyUnmonitored(period)
       ? translate("report/sentence.none-while-monitored", { length: length(watchedMs) })
       : translate("report/sentence.none"),
-    ...(levelMs.degraded >= 60_000 ? [translate("report/answer.degraded", { length: length(levelMs.degraded) })] : []),
+    ...slow,
+    ...(levelMs.degraded - period.slowMs >= 60_000
+      ? [translate("report/answer.degraded", { length: length(levelMs.degraded) })]
+      : []),
     ...(plannedMs > 0 ? [translate("report/answer.planned", { length: length(plannedMs) })] : []),
   ];
 }

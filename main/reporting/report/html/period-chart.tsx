@@ -221,6 +221,7 @@ function Strip({ grid, states, x, ...band }: StripProps): ReactNode {
 const cellIcons = {
   outage: "critical",
   degraded: "degraded",
+  slow: "slow",
   watch: "watch",
   planned: "planned",
   "partly-known": "question",

@@ -49,7 +49,7 @@ function Outages({ incidents, events }: Pick<ReportSummary, "incidents"> & Pick<
   const outages = rankEvents(events).filter(({ kind }) => kind === "outage");
   const shown = outages.slice(0, maxRows);
   const entries = incidents.flatMap(({ level, fromMs, since, length, what, more }, at) => {
-    const event = level === "critical" ? shown.find((one) => one.fromMs === fromMs) : undefined;
+    const event = level === "critical" || level === "degraded" ? shown.find((one) => one.fromMs === fromMs) : undefined;
     if (event === undefined) return [];
     return (
       <div key={at} className="entry">

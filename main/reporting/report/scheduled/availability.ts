@@ -1,20 +1,17 @@
-import { type PeriodSummary, getStoppedMs, isMostlyUnmonitored } from "../../../../contract/model/history/period";
-import { measureDowntime } from "../downtime";
+import type { PeriodSummary } from "../../../../contract/model/history/period";
+import { getDownMs, getStoppedMs, isMostlyUnmonitored } from "../../../../contract/logic/history/period";
 
-interface AvailabilityFigures {
+export interface Availability {
   /** The share of the monitored time in which every client was served. Null if that was never known. */
   readonly percent: number | null;
   readonly monitoredPercent: number;
+  /** The time in which clients were refused, or probably were. */
   readonly downMs: number;
+  readonly slowMs: number;
   /** The time of approved stops, which counts neither as available nor against the target. */
   readonly stoppedMs: number;
   /** The target is `met` only if it would hold even with every unmonitored moment counted as downtime. */
   readonly verdict: "missed" | "unconfirmed" | "met-while-monitored" | "met";
-}
-
-export interface Availability extends AvailabilityFigures {
-  /** The figures that released JSON keys hold. They count the time at the levels critical and unknown as unavailable. */
-  readonly byLevel: AvailabilityFigures;
 }
 
 /** Rounds down, so that a missed target is never shown as reached. */
@@ -26,28 +23,18 @@ export function measureAvailablePercent(period: PeriodSummary): number | null {
   return measureAvailability(period, 100).percent;
 }
 
-export function measureAvailability(period: PeriodSummary, targetPercent: number): Availability {
-  const { levelMs, fearedMs, suspectedMs, blindMs } = period;
-  const { downMs, criticalMs } = measureDowntime(period);
-  const known = { ...period, watchedMs: Math.max(0, period.watchedMs - blindMs) };
-  return {
-    ...judgeAgainstTarget(known, { downMs: downMs + suspectedMs, unknownMs: 0 }, targetPercent),
-    byLevel: judgeAgainstTarget(period, { downMs: criticalMs + fearedMs, unknownMs: levelMs.unknown }, targetPercent),
-  };
-}
-
-function judgeAgainstTarget(
-  period: PeriodSummary,
-  { downMs, unknownMs }: { readonly downMs: number; readonly unknownMs: number },
-  targetPercent: number,
-): AvailabilityFigures {
-  const { fromMs, untilMs } = period;
+/** Time in which the service was not known counts like time without monitoring. */
+export function measureAvailability(recorded: PeriodSummary, targetPercent: number): Availability {
+  const period = { ...recorded, watchedMs: Math.max(0, recorded.watchedMs - recorded.blindMs) };
+  const { fromMs, untilMs, slowMs } = period;
+  const downMs = getDownMs(period) + period.suspectedMs;
   const stoppedMs = getStoppedMs(period);
   const watchedMs = Math.max(0, period.watchedMs - stoppedMs);
-  const availableMs = watchedMs - downMs - unknownMs;
+  const availableMs = watchedMs - downMs;
   const periodMs = untilMs - fromMs - stoppedMs;
   const percent = watchedMs === 0 ? null : toPercent(availableMs, watchedMs);
-  const measured = { percent, downMs, stoppedMs, monitoredPercent: toPercent(period.watchedMs, untilMs - fromMs) };
+  const monitoredPercent = toPercent(period.watchedMs, untilMs - fromMs);
+  const measured = { percent, downMs, slowMs, stoppedMs, monitoredPercent };
   if (downMs > 0 && toPercent(periodMs - downMs, periodMs) < targetPercent) return { ...measured, verdict: "missed" };
   if (percent === null || percent < targetPercent || isMostlyUnmonitored(period))
     return { ...measured, verdict: "unconfirmed" };

@@ -105,18 +105,16 @@ function collectData({ schedule, period, clusters, incidents }: ServiceReportInp
     from: new Date(period.fromMs).toISOString(),
     until: new Date(period.untilMs).toISOString(),
     targetPercent: schedule.targetPercent,
-    clusters: clusters.map(({ name, availability: { byLevel, ...service }, previous }) => ({
-      name,
-      ...byLevel,
-      previousPercent: previous.byLevel.percent,
-      service: { ...service, previousPercent: previous.percent },
-    })),
-    incidents: incidents.map(({ incidentId, began, detectedMs, untilMs, state }) => ({
+    clusters: clusters.map(({ name, availability, previous }) => {
+      const service = { ...availability, previousPercent: previous.percent };
+      return { name, ...service, service };
+    }),
+    incidents: incidents.map(({ incidentId, began, detectedMs, lengthMs, state }) => ({
       incidentId,
       state,
       detectedAt: new Date(detectedMs).toISOString(),
       detectMs: began && detectedMs - began.atMs,
-      recoverMs: state === "resolved" ? untilMs - detectedMs : null,
+      recoverMs: state === "resolved" ? lengthMs : null,
     })),
   };
 }
@@ -176,11 +174,12 @@ function describeAvailability(
   { translate }: ReportFormatter,
   { name, availability, previous }: ClusterService,
 ): string {
-  const { percent, monitoredPercent, downMs, stoppedMs, verdict } = availability;
+  const { percent, monitoredPercent, downMs, slowMs, stoppedMs, verdict } = availability;
   if (percent === null) return translate(stoppedMs > 0 ? "service/all-stopped" : "service/unmonitored", { name });
   return [
     translate("service/cluster", { name, percent: String(percent), verdict: `service/verdict.${verdict}` }),
     ...(downMs > 0 ? [translate("service/down", { downMs })] : []),
+    ...(slowMs > 0 ? [translate("service/slow", { slowMs })] : []),
     ...(stoppedMs > 0 ? [translate("service/stopped", { stoppedMs })] : []),
     ...(verdict === "met" || monitoredPercent === 100
       ? []
@@ -198,7 +197,7 @@ function describeAvailability(
 
 function describeIncident(
   { translate, translateMessage, at, language }: ReportFormatter,
-  { clusters, summary, began, detectedMs, untilMs, state, severity }: IncidentSummary,
+  { clusters, summary, began, detectedMs }: IncidentSummary,
 ): string {
   return [
     translate("service/about", {
@@ -206,7 +205,6 @@ function describeIncident(
       text: joinClauses(summary.map(translateMessage), language),
     }),
     began === null ? translate("service/detect.unknown") : translate("service/detect", { ms: detectedMs - began.atMs }),
-    translate(`service/recover.${severity === "takeover" ? severity : state}`, { ms: untilMs - detectedMs }),
   ].join(" ");
 }
 

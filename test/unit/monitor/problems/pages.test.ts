@@ -1,8 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { getFindingMessage } from "../../../../contract/logic/findings";
-import { listClusterOutages } from "../../../../contract/logic/outages";
 import { alertChannelDefaults } from "../../../../contract/model/alerts";
-import { summarizePeriod } from "../../../../contract/model/history/period";
 import { emptyAlertState } from "../../../../main/reporting/alerts/state";
 import { createAlertTranslator, formatAlertText } from "../../../../main/reporting/alerts/text";
 import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/track";
@@ -14,6 +12,8 @@ import { markFenced } from "../../../../main/monitor/problems/failovers";
 import { emptyProblemMemory } from "../../../../main/monitor/problems/memory";
 import { getCaseEngine } from "../../../../tools/gallery/recorded-fleet";
 import { openWindows, readState, startFakeWatch, startMs } from "../../../support/fake-watch";
+import { listClusterOutages } from "../../../../contract/logic/history/outages";
+import { summarizePeriod } from "../../../../contract/logic/history/period";
 
 const beganMs = 1_000_000;
 

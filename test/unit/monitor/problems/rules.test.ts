@@ -1,6 +1,6 @@
 // The single rules, on findings that have only what each rule reads. The other files play whole recordings.
 import { describe, expect, it } from "vitest";
-import { dropFadingMeasurements } from "../../../../main/monitor/problems/aftermath";
+import { dropLeftovers } from "../../../../main/monitor/problems/aftermath";
 import { listUnfinishedFailovers } from "../../../../main/monitor/problems/failovers";
 import { linkSymptoms } from "../../../../main/monitor/problems/link";
 import {
@@ -14,6 +14,7 @@ import { findHold } from "../../../../main/monitor/problems/work/holds";
 import { expectFromRun } from "../../../../main/monitor/problems/work/runs";
 import { getActiveMaintenance } from "../../../../main/monitor/problems/work/windows";
 import { cluster, createScene, find, host, noLeader, nowMs, on, say, stopped, warning } from "./scenes";
+import { identifyFinding } from "../../../../contract/logic/findings";
 
 const outage = noLeader();
 const exitOf = (member, kind, more = {}) => ({
@@ -34,14 +35,14 @@ describe("a symptom", () => {
   const unfinished = find("problem/FailoverUnfinished", "degraded", on("a"));
 
   it.each([
-    ["failing requests follow a refusal on their server, at its level", refusal(on("b")), failing, "degraded"],
+    ["failing requests follow a refusal on their server, and keep their level", refusal(on("b")), failing, "critical"],
     ["or one of the whole cluster", refusal(cluster), { ...failing, level: "watch" }, "watch"],
     ["but not another server's", refusal(on("c")), failing, null],
     [
       "they follow an earlier logged error",
       refusal(on("b"), { code: "logs/NewError", firstSeenAt: 0 }),
       failing,
-      "degraded",
+      "critical",
     ],
     ["but not a later one", refusal(on("b"), { code: "logs/NewError" }), failing, null],
     ["a logged error follows a fault of its server", warning(on("b")), logged(), "watch"],
@@ -99,7 +100,16 @@ describe("a symptom", () => {
     [100_000, [failing]],
   ])("in a measurement fades with a refusal that ended %i ms ago", (agoMs, kept) => {
     const scene = createScene({ memory: { refusals: [{ finding: refusal(on("b")), atMs: nowMs - agoMs }] } });
-    expect(dropFadingMeasurements([failing, outage], scene)).toEqual([...kept, outage]);
+    expect(dropLeftovers([failing, outage], scene)).toEqual([...kept, outage]);
+  });
+
+  it.each([
+    ["ends with the problem that explained it", -65_000, 0],
+    ["stands alone once it goes on without that problem", -5_000, 1],
+  ])("that is a logged error %s", (_name, lastLineAgoMs, count) => {
+    const error = { ...logged(), felt: { basis: "log", fromMs: 0, untilMs: null, lastLineMs: nowMs + lastLineAgoMs } };
+    const explainedErrors = new Map([[identifyFinding(error), nowMs - 70_000]]);
+    expect(dropLeftovers([error], createScene({ memory: { explainedErrors } }))).toHaveLength(count);
   });
 });
 

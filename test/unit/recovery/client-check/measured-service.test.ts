@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { judgeService } from "../../../../contract/logic/service";
-import { summarizePeriod } from "../../../../contract/model/history/period";
 import { listClientCheckFindings } from "../../../../main/monitor/assess/client-check";
 import { findStatementFault } from "../../../../main/recovery/client-check/query/statement";
+import { summarizePeriod } from "../../../../contract/logic/history/period";
 
 const span = (from, until, told) => ({ fromMs: from * 1_000, untilMs: until * 1_000, end: "over", told });
 const level = (from, until, name, service, more = { isMeasured: true }) =>
-  span(from, until, { kind: "level", level: name, service, isUnplanned: true, ...more });
+  span(from, until, { kind: "level", level: name, service, ...more });
 const pause = (from, until) => span(from, until, { kind: "pause", service: "none" });
 
 function summarize(episodes, runs = []) {

@@ -100,6 +100,7 @@ describe("a monthly report", () => {
     expect(strip.flatMap((state, at) => (state === "ok" ? [] : `${at + 1} ${state}`))).toEqual([
       "4 partly-known",
       "9 outage",
+      "15 planned",
       "21 outage",
     ]);
     expect(first).not.toMatch(/run-\d|Reason|NaN/);

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import type { IncidentRecord } from "../../../../contract/model/history/incident";
-import { summarizePeriod } from "../../../../contract/model/history/period";
 import type { RunRecord } from "../../../../contract/model/recovery";
 import { catalogues } from "../../../../main/catalogue";
 import { selectIncidentLogLines } from "../../../../main/reporting/incidents/causes";
@@ -23,6 +22,8 @@ import { measureAvailability } from "../../../../main/reporting/report/scheduled
 import { rebuildProblems } from "../../../../tools/record/evaluate-case";
 import { buildCaseAssessment } from "../../../../tools/gallery/recorded-fleet";
 import { addRunTraits, judgeHistory } from "../../base/migrations/judge-history";
+import { summarizePeriod } from "../../../../contract/logic/history/period";
+import { listHealthSpans } from "../../../../contract/logic/history/health-spans";
 
 const startMs = Date.UTC(2026, 3, 12, 2);
 const at = (seconds: number): number => startMs + seconds * 1_000;
@@ -41,10 +42,11 @@ function replay(
     current = {
       ...(typeof poll === "string" ? buildCaseAssessment(poll, startMs - 1) : poll),
       takenAt: at(Number(seconds)),
+      tookMs: poll.slowMs ?? 0,
     };
     const next = updateMonitoringPeriod(watch, current);
     watch = next.watch;
-    for (const row of next.changed) rows.set(`${row.key} ${row.fromMs}`, row);
+    for (const row of [...next.changed, ...(next.amended ?? [])]) rows.set(`${row.key} ${row.fromMs}`, row);
   }
   const { engine, takenAt: untilMs } = current!;
   const episodes = [...rows.values()].map(
@@ -173,13 +175,13 @@ describe("an incident", () => {
     expect([summary[1].facts.ms, lengthMs, downMs]).toEqual([19_000, 19_000, 19_000]);
   });
 
-  it("does not say that clients were refused while their requests were only slow", () => {
+  it("tells the time in which all clients were refused from that in which some were", () => {
     const stopped = buildCaseAssessment("postgresql/standby-stopped", startMs - 1);
     const consequences = ["some-clients-refused now"];
-    const slow = { ...stopped, findings: [{ ...stopped.findings[0], consequences }] };
-    const [{ summary }] = describeAll([replay({ 0: healthy, 5: slow, 50: killed, 60: healthy })]);
+    const partial = { ...stopped, findings: [{ ...stopped.findings[0], consequences }] };
+    const [{ summary }] = describeAll([replay({ 0: healthy, 5: partial, 50: killed, 55: killed, 60: healthy })]);
     expect(formatMessage(catalogues.en, "en", summary[1])).toBe(
-      "requests failed or waited for about 55 s, of which 10 s were critical",
+      "requests failed for about 55 s (50 s to 1 min), all of them for 10 s",
     );
   });
 
@@ -240,7 +242,7 @@ describe("an incident", () => {
     expect(incident?.causes.at(-1)).toMatchObject({ messages: [cause.message], quotes });
     expect(incident?.summary.map(({ code }) => code)).toEqual([
       "incident/what.out-of-memory",
-      "incident/service.no-writes.over",
+      "incident/service.no-writes",
     ]);
   });
 
@@ -291,7 +293,7 @@ const failedOver = ((before: Assessment): Assessment => ({
 
 describe("the loss of a leader's host", () => {
   const lost = rebuildProblems(hostGone, { isUpstreamLost: true });
-  const polls = { 0: healthy, 5: healthy, 10: lost, 50: lost, 95: failedOver, 100: failedOver };
+  const polls = { 0: healthy, 5: healthy, 10: lost, 50: lost, 90: lost, 95: failedOver, 100: failedOver };
   const failover = { ...buildRun("failover-on-attestation", "pg-2", 80, 96), traits: ["failover"] };
 
   it.each([
@@ -306,7 +308,7 @@ describe("the loss of a leader's host", () => {
     expect(formatMessage(catalogues.en, "en", incident!.title)).toBe(title);
     const period = summarizePeriod(past.history, runs);
     expect(period).toMatchObject({
-      fearedMs: 0,
+      suspectedMs: 0,
       incidents: [{ criticalMs: 85_000, runs, takeovers: [{ member: "pg-2" }] }],
       between: { runs: [], takeovers: [] },
     });
@@ -324,7 +326,7 @@ describe("the loss of a leader's host", () => {
     const losses = transactionCount === null ? [] : [{ ...measured, transactionCount }];
     const [incident] = describeAll([replay(polls)], { losses });
     expect(formatIncidentMarkdown(incident!, catalogues.en, { language: "en", timeZone: "UTC" })).toContain(
-      `pg-1 stopped responding; no writes for about 1 min 25 s; ${clause}.`,
+      `pg-1 stopped responding; no writes for about 1 min 25 s (1 min 20 s to 1 min 30 s); ${clause}.`,
     );
   });
 
@@ -420,4 +422,142 @@ it.each([
       .others.filter(({ finding }) => finding.code === "postgresql/ServerStopped")
       .map((one) => one.isRunEffect !== true);
   expect([asEarlierVersion(id), pollDuring(run, id, 5)].flatMap(listProblemFlags)).toEqual([isProblem, isProblem]);
+});
+
+const well = buildCaseAssessment(healthy, startMs - 1);
+const say = ({ summary }) => summary.map((one) => formatMessage(catalogues.en, "en", one));
+
+/** A poll of the healthy cluster with a finding that clients felt between these seconds. */
+function withFelt(code, from, until, more = {}) {
+  const finding = {
+    ...{
+      code,
+      level: "degraded",
+      facts: {},
+      evidence: [],
+      explainedBy: null,
+      causedBy: null,
+      firstSeenAt: at(from + 55),
+    },
+    subject: { kind: "member", member: "pg-1" },
+    traits: code === "assess/RequestsSlow" ? ["measured", "slowness"] : ["measured"],
+    consequences: ["some-clients-refused now"],
+    felt: { basis: "counters", fromMs: at(from), untilMs: until && at(until) },
+    ...more,
+  };
+  return { ...well, level: finding.level, findings: [finding] };
+}
+
+describe("what clients got", () => {
+  const slow = withFelt("assess/RequestsSlow", 10, null);
+  const slowThenDown = {
+    0: healthy,
+    40: healthy,
+    65: slow,
+    120: slow,
+    175: slow,
+    180: killed,
+    235: killed,
+    240: healthy,
+  };
+
+  it("keeps a slow period apart from the outage inside it, and out of the downtime", () => {
+    const past = replay({ ...slowThenDown, 250: healthy }, {}, [buildRun("start", "pg-1", 237, 239)]);
+    const [outage, slowness] = describeAll([past]);
+    expect(outage).toMatchObject({ severity: "critical", detectedMs: at(180), actedMs: at(237), lengthMs: 60_000 });
+    expect(slowness).toMatchObject({ severity: "slow", detectedMs: at(65), lengthMs: 170_000, runIds: [] });
+    expect(say(slowness)[1]).toBe("requests were slow for about 2 min 50 s");
+    const period = summarizePeriod(past.history, []);
+    expect(period).toMatchObject({ slowMs: 170_000, partialMs: 0, unavailableMs: 60_000, availableMs: 190_000 });
+    expect(listHealthSpans(period.levels).map(({ level }) => level)).toEqual(["ok", "slow", "critical", "ok"]);
+  });
+
+  it("keeps the notes of that outage from the slow period", () => {
+    const [outage, slowness] = groupIncidents([replay(slowThenDown)]);
+    const records = [{ incidentId: outage.incidentId, notes: [{ text: "RAID" }], losses: [], logLines: [], exits: [] }];
+    expect([outage, slowness].map((one) => findIncidentRecord(records, one).notes.length)).toEqual([1, 0]);
+  });
+
+  it.each(["degraded", "critical"])("dates %s failing requests by the counters, not by their finding", (level) => {
+    const failing = (until) => withFelt("assess/RequestsFailing", 10, until, { level });
+    const past = replay({
+      0: healthy,
+      40: healthy,
+      65: failing(null),
+      115: failing(null),
+      125: failing(117),
+      150: healthy,
+    });
+    expect(describeAll([past])).toMatchObject([
+      { began: { atMs: at(10) }, detectedMs: at(65), untilMs: at(117), lengthMs: 107_000, state: "resolved" },
+    ]);
+    expect(describeAll([replay({ 0: healthy, 40: healthy, 65: failing(null) })])).toMatchObject([{ state: "ongoing" }]);
+  });
+
+  it("lasts until the usual clients write on the new leader", () => {
+    const waiting = (untilMs, more) => ({
+      ...failedOver,
+      lostWork: [{ basis: "counters", fromMs: at(35), untilMs, ...more }],
+    });
+    const untilRange = { earliestMs: at(90), latestMs: at(95) };
+    const polls = { 0: healthy, 5: killed, 35: killed, 40: waiting(null), 90: waiting(null) };
+    expect(describeAll([replay(polls)])).toMatchObject([{ state: "ongoing", lengthMs: 85_000 }]);
+    const [incident] = describeAll([replay({ ...polls, 95: waiting(at(91), { untilRange }) })]);
+    expect(say(incident)[1]).toBe("no writes for about 1 min 26 s (1 min 25 s to 1 min 35 s)");
+    expect(incident.service[0].messages.map(({ code }) => code).slice(-2)).toEqual([
+      "incident/basis.polls",
+      "incident/basis.counters",
+    ]);
+  });
+
+  it("takes a reading's time from the start of a poll that a dying host has delayed", () => {
+    const [incident] = describeAll([replay({ 0: healthy, 14: { ...well, slowMs: 9_000 }, 15: killed, 60: healthy })]);
+    expect(incident.began).toEqual({ atMs: at(5), source: "poll" });
+  });
+
+  it("counts the doubt before a confirmed hang, but not the time in which Evenkeel was cut off", () => {
+    const measure = (doubt) =>
+      describeAll([replay({ 0: healthy, 5: doubt, 25: killed, 45: healthy })]).map(({ lengthMs }) => lengthMs);
+    const host = { ...hostGone.findings[0], code: "linux/NodeUnreachable", subject: { kind: "node", node: "pg-1" } };
+    const cutOff = { ...hostGone, findings: [...hostGone.findings, { ...host, mayBeCritical: undefined }] };
+    expect([measure(hostGone), measure(cutOff)]).toEqual([[40_000], [20_000]]);
+  });
+
+  it("includes the return of the old leader as a second one, however late", () => {
+    const [stopped, split] = ["postgresql/old-primary-stopped", "postgresql/two-primaries"];
+    const replaced = { ...buildCaseAssessment(stopped, startMs - 1), members: failedOver.members };
+    const both = {
+      ...buildCaseAssessment(split, startMs - 1),
+      members: [well.members[0], ...failedOver.members.slice(1)],
+    };
+    const waits = { 30: replaced, 80: replaced, 130: replaced };
+    const incidents = describeAll([replay({ 0: healthy, 5: killed, ...waits, 170: both, 204: replaced })]);
+    expect(incidents).toMatchObject([{ lengthMs: 25_000 }]);
+    expect(say(incidents[0])[2]).toBe("pg-1 returned as a second leader for 34 s");
+  });
+
+  it("takes in no run once the cluster is sound again, and no switchover after the outage", () => {
+    const listRunIds = (after, run) =>
+      describeAll([replay({ 0: healthy, 5: killed, 10: after, 60: after }, {}, [run])])[0].runIds;
+    const [start, switchover] = [buildRun("start", "pg-3", 30, 35), buildRun("switchover", "pg-2", 30, 35)];
+    const degraded = "postgresql/standby-stopped";
+    expect([listRunIds(degraded, start), listRunIds(healthy, start), listRunIds(degraded, switchover)]).toEqual([
+      ["start"],
+      [],
+      [],
+    ]);
+  });
+
+  it("gives a recurring finding the length of its episodes", () => {
+    const stopped = "postgresql/standby-stopped";
+    const { history } = replay({ 0: healthy, 5: stopped, 8: healthy, 55: stopped, 61: healthy });
+    const [{ episodes }] = summarizePeriod(history, []).others;
+    expect(episodes.map(({ fromMs, untilMs }) => untilMs - fromMs)).toEqual([3_000, 6_000]);
+  });
+
+  it("sees no outage in the first polls after Evenkeel's start", () => {
+    const connecting = { ...hostGone, level: "degraded" };
+    expect(describeAll([replay({ 0: connecting, 7: healthy })])).toEqual([]);
+    expect(describeAll([replay({ 0: healthy, 5: connecting, 12: healthy })])).toMatchObject([{ severity: "probable" }]);
+  });
 });

@@ -30,9 +30,8 @@ function measure(watched: number, critical: number, unknown = 0): Availability {
       fromMs: 0,
       untilMs: 1_000 * hourMs,
       watchedMs: watched * hourMs,
-      ...{ fearedMs: 0, suspectedMs: 0, partialMs: 0, unavailableMs: critical * hourMs, blindMs: unknown * hourMs },
-      between: { runs: [] },
-      levelMs: { critical: critical * hourMs, unknown: unknown * hourMs },
+      ...{ slowMs: 0, suspectedMs: 0, partialMs: 0, unavailableMs: critical * hourMs, blindMs: unknown * hourMs },
+      stops: [],
     } as never,
     99.9,
   );
@@ -87,7 +86,7 @@ it("keeps the worst entry of every section in the smallest chat message", () => 
   for (const expected of [
     "Weekly report: 1 of 61 clusters missed the 99.9% availability target",
     "01:00:00 UTC+1",
-    "<orders>: 99.8%, target missed. Critical or probably down for 2 h. Down from 100%.",
+    "<orders>: 99.8%, target missed. Down or probably down for 2 h. Down from 100%.",
     "What got worse\n- <orders>: Availability fell from 100% to 99.8%.",
     "2 in the period before",
     "% free (",

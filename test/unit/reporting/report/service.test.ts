@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { listClusterOutages } from "../../../../contract/logic/outages";
 import { judgeService } from "../../../../contract/logic/service";
-import { summarizePeriod } from "../../../../contract/model/history/period";
 import { updateMonitoringPeriod } from "../../../../main/base/store/monitoring-period";
 import { measureAvailability } from "../../../../main/reporting/report/scheduled/availability";
 import { buildCaseAssessment, listRecordedClusterIds } from "../../../../tools/gallery/recorded-fleet";
+import { listClusterOutages } from "../../../../contract/logic/history/outages";
+import { summarizePeriod } from "../../../../contract/logic/history/period";
 
 const judge = (id) => judgeService(buildCaseAssessment(id, 0));
 
@@ -27,19 +27,20 @@ it("knows the service of every healthy cluster, unless none of its servers can b
 }, 120_000);
 
 it.each([
-  ["a lost replica", "unknown", "all", 100, 75],
-  ["a blind monitor", "unknown", "unknown", 100, 75],
-  ["a nearly full disk", "critical", "all", 100, 75],
-  ["a partial outage", "degraded", "part", 75, 100],
-  ["an outage that an earlier version stored", "critical", undefined, 75, 75],
-])("counts a quarter of the time with %s by its service", (_what, level, service, percent, percentByLevel) => {
+  ["a lost replica", "unknown", "all", 100],
+  ["a blind monitor", "unknown", "unknown", 100],
+  ["a nearly full disk", "critical", "all", 100],
+  ["slow requests", "degraded", "slow", 100],
+  ["a partial outage", "degraded", "part", 75],
+  ["an outage that an earlier version stored", "critical", undefined, 75],
+])("counts a quarter of the time with %s by its service", (_what, level, service, percent) => {
   const whole = { fromMs: 0, untilMs: 400_000 };
   const episodes = [
     { fromMs: 0, untilMs: 100_000, end: "over", told: { kind: "level", level, service } },
     { fromMs: 100_000, untilMs: 400_000, end: "lasts", told: { kind: "level", level: "ok", service: "all" } },
   ];
   const period = summarizePeriod({ ...whole, watched: [whole], episodes }, []);
-  expect(measureAvailability(period, 99)).toMatchObject({ percent, byLevel: { percent: percentByLevel } });
+  expect(measureAvailability(period, 99)).toMatchObject({ percent });
 });
 
 const unreachable = {
