@@ -33,17 +33,23 @@ export function describeUsualRun({ kind, mark, everyMs, usualMs }: Job): readonl
 }
 
 /** Says why a run failed, why it was slow, or why its outcome is not known. */
-export function describeRunEnd({ outcome, failure, doubt, delays = [] }: Job["runs"][number]): readonly Message[] {
+export function describeRunEnd(run: Job["runs"][number]): readonly Message[] {
+  const { failure, doubt, delays = [] } = run;
   if (failure === undefined) return doubt === undefined ? delays : [...delays, doubt];
   const error = failure.error === "" ? null : createMessage("jobs/error", { error: failure.error });
   const lines = [
-    describeJobFailure(failure) ?? (outcome === "failed" ? createMessage("jobs/delay.unknown") : null),
+    describeJobFailure(failure),
     error,
     ...(failure.meanwhile ?? []),
     describeJobRepair(failure),
     failure.unread,
   ];
-  return lines.filter((line) => line != null);
+  const place = run.lookAt === undefined || failure.unread !== undefined ? [] : [pointToRun(run)];
+  return [...lines.filter((line) => line != null), ...place];
+}
+
+export function pointToRun({ id, lookAt = `evenkeel jobs CLUSTER ${id}` }: JobRun): Message {
+  return createMessage("jobs/look-at", { lookAt });
 }
 
 function describeJobFailure({ sign, side, isProved }: JobFailure): Message | null {
@@ -55,7 +61,8 @@ function describeJobRepair({ sign }: JobFailure): Message | null {
   return sign === null ? null : { code: `jobs/sign.${sign}.repair`, facts: {} };
 }
 
-export function diagnoseRun({ id, endedAt, submittedAt, failure }: JobRun): Diagnosis | undefined {
+export function diagnoseRun(run: JobRun): Diagnosis | undefined {
+  const { id, endedAt, submittedAt, failure } = run;
   if (failure === undefined) return undefined;
   const quotes = failure.error === "" ? [] : [{ member: id, at: endedAt, text: failure.error }];
   const empty = {
@@ -66,10 +73,14 @@ export function diagnoseRun({ id, endedAt, submittedAt, failure }: JobRun): Diag
     lastErrors: [],
     changes: failure.meanwhile ?? [],
   };
-  const [message, repair] = [describeJobFailure(failure), describeJobRepair(failure)];
-  if (message === null) return { ...empty, lastErrors: quotes, unread: failure.unread ? [failure.unread] : [] };
+  const unread = failure.unread ? [failure.unread] : [];
+  // The error with which a run ended is its reason, even if no sign knows a repair for it.
+  const message = describeJobFailure(failure) ?? (quotes.length === 0 ? null : createMessage("jobs/ended-with"));
+  if (message === null) return { ...empty, unread };
+  const advice = describeJobRepair(failure);
+  const repair = advice && createMessage("jobs/repair", { ...pointToRun(run).facts, repair: advice.code });
   const certainty = failure.isProved ? "proved" : "likely";
-  return { ...empty, causes: [{ message, certainty, quotes, repair, commands: [] }] };
+  return { ...empty, unread, causes: [{ message, certainty, quotes, repair, commands: [] }] };
 }
 
 /** No event means a quiet platform only if it was monitored. */

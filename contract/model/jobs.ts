@@ -8,7 +8,7 @@ const jobFailureSchema = z.object({
   sign: z.string().nullable(),
   side: z.enum(["job", "platform", "unknown"]),
   isProved: z.boolean(),
-  /** The first real error, without secrets and records. Empty if nothing was reported. */
+  /** The first real error with its innermost causes, without secrets and records. Empty if nothing was reported. */
   error: z.string(),
   /** The problems that the platform had when the run ended. Nearness in time proves nothing. */
   meanwhile: z.array(messageSchema).optional(),
@@ -61,6 +61,8 @@ export const jobRunSchema = z.object({
   isStream: z.literal(true).optional(),
   /** The ID under which the same server lists the process that submitted the run. */
   driverId: z.string().optional(),
+  /** The address of the run's page, or the command that prints its logs. */
+  lookAt: z.string().optional(),
 });
 export type JobRun = z.infer<typeof jobRunSchema>;
 

@@ -3,7 +3,7 @@ import type { JobRun, JobTask, RunProfile } from "../../../contract/model/jobs";
 import type { JsonFieldReader } from "../../remote/probe/parse/json";
 import type { AskHost, JobSource, ReportedRun } from "../api/jobs";
 import { findStraggler } from "../shared/job-runs/straggler";
-import { readJson, type WebServer } from "../shared/job-runs/web-server";
+import { formatPageUrl, readJson, type WebServer } from "../shared/job-runs/web-server";
 import { getDetailValue } from "../shared/rest/details";
 import type { FlinkSnapshot, Job } from "./model";
 
@@ -43,6 +43,7 @@ function toRun(server: WebServer, job: Job, { owner, isBatch }: { owner: string;
     ...{ submittedAt: job.startedAtMs, startedAt: null, endedAt: hasEnded ? job.changedAtMs : null },
     outcome: outcomesByState[state] ?? (isWaiting ? "waiting" : "running"),
     ...(!isBatch && state !== "FINISHED" && { isStream: true }),
+    lookAt: formatPageUrl(server, `/jobs/${id}${hasEnded ? "/exceptions" : ""}`),
     readProfile: (ask) => readProfile(ask, server, job),
     async *readLogs(ask) {
       const trace = await readJson(ask, server, `/jobs/${id}/exceptions?maxExceptions=1`, parseLastTrace);

@@ -89,6 +89,7 @@ const signs: readonly Sign[] = [
 const sidesByState = { "lost-node": "platform", executors: "unknown" } as const;
 
 const maxErrorLength = 300;
+const maxChainLength = 3;
 const maxLineLength = 2_000;
 const maxWholeLineCount = 40;
 const exceptionPattern = /\b(?:\w+\.)+\w*(?:Exception|Error)\b(?::|$)|^\w*(?:Exception|Error): /;
@@ -102,19 +103,20 @@ export function explainDiagnostics(text: string, sign?: keyof typeof sidesByStat
   if (sign !== undefined) return { sign, side: sidesByState[sign], isProved: true, error: "" };
   const lines = splitLines(text);
   const firstLine = lines.find((line) => line.trim() !== "") ?? "";
-  return findSign(lines, true) ?? describeUnknown(findFirstError(lines) ?? firstLine);
+  const chain = listFirstError(lines);
+  return findSign(lines, true) ?? describeUnknown(chain.length > 0 ? chain : [firstLine]);
 }
 
 /** A log does not say which error ended the run, so what it shows is never proved. Returns null if it has no error. */
 export function explainLog(text: string): JobFailure | null {
-  const error = findFirstError(splitLines(text));
-  return error === null ? null : (findSign([error], false) ?? describeUnknown(error));
+  const chain = listFirstError(splitLines(text));
+  return chain.length === 0 ? null : (findSign(chain.slice(-1), false) ?? describeUnknown(chain));
 }
 
 /** Returns what the server says of a run's end and the first error of its logs, with their values but without secrets. */
 export function quoteWholeError(diagnostics: string, logs: readonly string[]): string {
   const said = splitLines(diagnostics.trim()).filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
-  const logged = logs.flatMap((log) => findFirstError(splitLines(log)) ?? []).slice(0, 1);
+  const logged = logs.map((log) => listFirstError(splitLines(log))).find((chain) => chain.length > 0) ?? [];
   return [...new Set([...said.slice(0, maxWholeLineCount), ...logged])].map(redactPossibleSecrets).join("\n");
 }
 
@@ -131,8 +133,8 @@ function findSign(lines: readonly string[], mayProve: boolean): JobFailure | nul
   return null;
 }
 
-/** Returns the innermost cause of the first error that the job did not survive. */
-function findFirstError(lines: readonly string[]): string | null {
+/** Lists the last messages in the chain of the first error that the job did not survive. The innermost seldom names its subject. */
+function listFirstError(lines: readonly string[]): readonly string[] {
   let isSurvived = false;
   const start = lines.findIndex((line) => {
     if (/^\d\S+ \d\S+ [A-Z]+\b/.test(line)) isSurvived = survivedPattern.test(line);
@@ -140,11 +142,11 @@ function findFirstError(lines: readonly string[]): string | null {
     if (isSurvived || tracePattern.test(line)) return false;
     return exceptionPattern.test(line) || isTaskReport(line) || signs.some(({ pattern }) => pattern.test(line));
   });
-  if (start < 0) return null;
+  if (start < 0) return [];
   const rest = lines.slice(start + 1);
   const end = rest.findIndex((line) => !tracePattern.test(line));
-  const cause = rest.slice(0, end < 0 ? undefined : end).findLast((line) => line.startsWith("Caused by: "));
-  return cause ?? lines[start] ?? null;
+  const causes = rest.slice(0, end < 0 ? undefined : end).filter((line) => line.startsWith("Caused by: "));
+  return [...lines.slice(start, start + 1), ...causes].slice(-maxChainLength);
 }
 
 /** MapReduce also reports the containers that it ends itself, after their tasks have succeeded. */
@@ -154,8 +156,11 @@ function isTaskReport(line: string): boolean {
   );
 }
 
-function describeUnknown(error: string): JobFailure {
-  return { sign: null, side: "unknown", isProved: false, error: cleanError(error) };
+/** A wrapper often only repeats its cause. */
+function describeUnknown(chain: readonly string[]): JobFailure {
+  const messages = chain.map(cleanError);
+  const telling = messages.filter((one, at) => !messages.slice(at + 1).some((inner) => one.endsWith(inner)));
+  return { sign: null, side: "unknown", isProved: false, error: telling.join("; caused by: ") };
 }
 
 function cleanError(line: string): string {

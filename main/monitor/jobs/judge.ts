@@ -1,6 +1,6 @@
 // Decides what each job is, and whether it has failed, is late or is missing.
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { findLastEnded, measureRunMs } from "../../../contract/logic/jobs";
+import { pointToRun, findLastEnded, measureRunMs } from "../../../contract/logic/jobs";
 import type { Job, JobRun } from "../../../contract/model/jobs";
 import { getStartAt, isSlowRun, listDelays } from "./delays";
 import { groupRuns, type JobRules, type RunGroup } from "./names";
@@ -66,27 +66,48 @@ function findFailure(job: JobFacts, nowMs: number): Trouble | null {
   if (run.isStream) return null;
   // Whoever killed a job knows of it, but need not be the one who waits for it.
   if (run.outcome === "killed" && job.kind !== "important" && run.failure?.sign == null) return null;
-  const facts = { job: job.name, owner: run.owner, id: run.id, at: run.endedAt, outcome: run.outcome };
+  const facts = {
+    job: job.name,
+    owner: run.owner,
+    id: run.id,
+    at: run.endedAt,
+    outcome: run.outcome,
+    ...pointToRun(run).facts,
+  };
   return { state: run.outcome, problem: createMessage("jobs/Failed", facts) };
 }
 
 function findDelay(job: JobFacts, all: readonly JobRun[], nowMs: number): Trouble | null {
-  const { name, usualMs, mark } = job;
+  const { name, usualMs } = job;
   const run = job.runs.findLast(({ endedAt, isSettling }) => endedAt === null && !isSettling);
   if (run === undefined || job.kind === "new") return null;
   const elapsedMs = measureRunMs(run, nowMs);
-  const deadlineAt = mark?.deadline === undefined ? Infinity : findDeadlineAt(mark.deadline, run.submittedAt);
+  const deadlineAt = getDeadlineAt(job, run, nowMs);
   const expectedEndAt = Math.max(nowMs, (run.outcome === "waiting" ? nowMs : getStartAt(run)) + (usualMs ?? 0));
   if (expectedEndAt <= deadlineAt && !isSlowRun(run, usualMs, nowMs)) return null;
 
   const isSubmittedLate = usualMs !== null && run.submittedAt + usualMs > deadlineAt;
   const lateStart = createMessage("jobs/delay.submitted", { at: run.submittedAt, usualMs: usualMs ?? 0 });
   const [delay = isSubmittedLate ? lateStart : createMessage("jobs/delay.unknown")] = listDelays(run, job, all, nowMs);
-  const facts = { ...delay.facts, job: name, id: run.id, elapsedMs, delay: delay.code, advice: `${delay.code}.advice` };
+  const facts = {
+    ...delay.facts,
+    ...pointToRun(run).facts,
+    job: name,
+    id: run.id,
+    elapsedMs,
+    delay: delay.code,
+    advice: `${delay.code}.advice`,
+  };
   if (expectedEndAt <= deadlineAt)
     return { state: "late", problem: createMessage("jobs/Late", { ...facts, usualMs: usualMs ?? 0 }) };
   const tense = nowMs > deadlineAt ? "past" : "future";
   return { state: "late", problem: createMessage("jobs/MissesDeadline", { ...facts, deadlineAt, tense }) };
+}
+
+/** Without a deadline, an important run that has become slow must end before the next one is due. */
+function getDeadlineAt({ mark, dueAt, usualMs }: JobFacts, run: JobRun, nowMs: number): number {
+  if (mark?.deadline !== undefined) return findDeadlineAt(mark.deadline, run.submittedAt);
+  return mark !== null && dueAt !== null && isSlowRun(run, usualMs, nowMs) ? dueAt : Infinity;
 }
 
 /** A scheduler may hold a run back until the one before it has ended. */

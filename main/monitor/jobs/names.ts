@@ -3,6 +3,7 @@ import { redact } from "../../../contract/logic/redact";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { ImportantJob, JobGroup, JobRun } from "../../../contract/model/jobs";
 import { reduceStatement } from "../../remote/probe/shapes/statement-shape";
+import { groupBy } from "../../../contract/logic/lists";
 
 export interface RunGroup {
   readonly key: string;
@@ -16,7 +17,13 @@ export interface RunGroup {
 /** What users have said about a cluster's jobs. */
 export type JobRules = Pick<Cluster, "importantJobs" | "jobGroups">;
 
-const defaultJobs = new WeakMap<JobRun, Pick<RunGroup, "key" | "name">>();
+/** A name, in which text and numbers alternate. The names of a family differ only in their numbers. */
+interface SplitName {
+  readonly family: string;
+  readonly parts: readonly string[];
+}
+
+const splitNames = new WeakMap<JobRun, SplitName>();
 const maxNameLength = 200;
 const statementStart =
   /^\s*(?:--|\/\*|\(*(?:select|insert|with|from|create|update|delete|merge|alter|load|analyze)\s)/i;
@@ -49,29 +56,63 @@ export function groupRuns(runs: readonly JobRun[], rules: JobRules): readonly Ru
     );
   for (const mark of rules.importantJobs ?? []) addNamed(mark, { mark });
   for (const group of rules.jobGroups ?? []) addNamed(group, { mark: null, group });
+  const variablePlaces = findVariablePlaces(runs);
   for (const run of runs.toSorted((one, other) => other.submittedAt - one.submittedAt)) {
-    const key = getJobKey(run, rules);
-    const group = groups.get(key) ?? { key, name: getDefaultJob(run).name, mark: null, runs: [] };
+    const name = nameJob(run, variablePlaces);
+    const key = findNamedKey(run, rules) ?? `${run.owner}@${run.queue}/${name}`;
+    const group = groups.get(key) ?? { key, name, mark: null, runs: [] };
     if (group.runs.length === 0) groups.set(key, group);
     group.runs.push(run);
   }
   return [...groups.values()];
 }
 
-export function getJobKey(run: JobRun, { importantJobs, jobGroups }: JobRules): string {
+/** Is equal for all runs that can belong to one job, so it is known before they are grouped. */
+export function getFamilyKey(run: JobRun, rules: JobRules): string {
+  return findNamedKey(run, rules) ?? splitName(run).family;
+}
+
+function findNamedKey(run: JobRun, { importantJobs, jobGroups }: JobRules): string | undefined {
   const matches = (job: JobGroup): boolean => matchesMark(run, job);
   const named = importantJobs?.find(matches) ?? jobGroups?.find(matches);
-  return named ? getMarkKey(named) : getDefaultJob(run).key;
+  return named && getMarkKey(named);
 }
 
 /** All stored runs are grouped again at each reading. */
-function getDefaultJob(run: JobRun): Pick<RunGroup, "key" | "name"> {
-  const known = defaultJobs.get(run);
+function splitName(run: JobRun): SplitName {
+  const known = splitNames.get(run);
   if (known !== undefined) return known;
   const name = getJobName(run.name);
-  const job = { key: `${run.owner}@${run.queue}/${name}`, name };
-  defaultJobs.set(run, job);
-  return job;
+  // The stages of a statement are different jobs.
+  const parts = statementStart.test(name) ? [name] : name.split(/(\d+)/);
+  const family = `${run.owner}@${run.queue}/${parts.map((part, at) => (isNumberPlace(at) ? "#" : part)).join("")}`;
+  splitNames.set(run, { family, parts });
+  return { family, parts };
+}
+
+function isNumberPlace(at: number): boolean {
+  return at % 2 === 1;
+}
+
+/** Finds the places in each family's names whose numbers do not recur. A build number is variable, and that of a shard is not. */
+function findVariablePlaces(runs: readonly JobRun[]): ReadonlyMap<string, readonly boolean[]> {
+  const numbered = runs.map(splitName).filter(({ parts }) => parts.length > 1);
+  const families = groupBy(numbered, ({ family }) => family).filter((names) => names.length > 1);
+  return new Map(
+    families.map((names) => {
+      const isVariable = (at: number): boolean => {
+        const values = groupBy(names, ({ parts }) => parts[at] ?? "");
+        return values.filter((same) => same.length === 1).length > values.length / 2;
+      };
+      return [names[0].family, names[0].parts.map((_part, at) => isNumberPlace(at) && isVariable(at))];
+    }),
+  );
+}
+
+function nameJob(run: JobRun, variablePlaces: ReadonlyMap<string, readonly boolean[]>): string {
+  const { family, parts } = splitName(run);
+  const isVariable = variablePlaces.get(family) ?? [];
+  return parts.map((part, at) => (isVariable[at] === true ? "*" : part)).join("");
 }
 
 export function getMarkKey({ name, owner = "*" }: JobGroup): string {

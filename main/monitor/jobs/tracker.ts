@@ -8,7 +8,7 @@ import { ValueUnavailableError } from "../../remote/probe/probe";
 import type { RunReader } from "./examine";
 import { describeUnread, listImportantJobs, listJobFindings } from "./findings";
 import { judgeJobs } from "./judge";
-import { cleanRunName, getJobKey, getMarkKey, type JobRules } from "./names";
+import { cleanRunName, getFamilyKey, getMarkKey, type JobRules } from "./names";
 import type { JobsReading } from "./overview";
 import { readRuns } from "./read-runs";
 import { selectKeptRuns } from "./retention";
@@ -74,12 +74,15 @@ export function createJobTracker(deps: JobTrackerDeps): JobTracker {
     const mayWait = deps.isWatching && tracked.readAt !== null;
     const untilMs = clock.monotonicMs() + (mayWait ? readIntervalMs : awaitedReadingMs);
     const judged = tracked.judged?.reading.jobs.filter(({ kind }) => kind !== "ad-hoc") ?? [];
-    const keys = new Set([...judged.map(({ key }) => key), ...(cluster.importantJobs ?? []).map(getMarkKey)]);
+    const families = judged.flatMap(({ key, runs: [last] }) =>
+      last === undefined ? key : getFamilyKey(last, cluster),
+    );
+    const keys = new Set([...families, ...(cluster.importantJobs ?? []).map(getMarkKey)]);
     return {
       ask: deps.ask,
       archives: deps.listArchives(cluster.clusterId),
       listProblemsAt: (atMs) => deps.listProblemsAt(cluster.clusterId, atMs),
-      isJudged: (run) => keys.size > 0 && keys.has(getJobKey({ ...run, name: cleanRunName(run.name) }, cluster)),
+      isJudged: (run) => keys.size > 0 && keys.has(getFamilyKey({ ...run, name: cleanRunName(run.name) }, cluster)),
       mayWait,
       isOutOfTime: () => clock.monotonicMs() > untilMs,
     };

@@ -7,6 +7,8 @@ import { ValueUnavailableError, type HttpLogin } from "../../../remote/probe/pro
 import type { AskHost } from "../../api/jobs";
 import { parseAddress } from "../hadoop/configuration";
 import { buildGetCall } from "../rest/details";
+import { isLocalOnlyAddress } from "../network/loopback";
+import { formatHostAndPort } from "../../../remote/probe/parse/connection-outcomes";
 
 export interface WebServer {
   readonly node: string;
@@ -57,4 +59,12 @@ export function locateServer(from: WebServer, url: string): WebServer | null {
   const tls = isSecure ? { caFile: "", certFile: "", keyFile: "", ...from.login.tls, serverName: "" } : null;
   const target = { kind: "tcp", ...parseAddress(parsed.host, isSecure ? 443 : 80) } as const;
   return { node: from.node, login: { ...from.login, target, tls }, prefix: parsed.pathname.replace(/\/$/, "") };
+}
+
+/** Returns the address under which a person opens a page of the server. */
+export function formatPageUrl({ node, login: { target, tls }, prefix = "" }: WebServer, path: string): string {
+  const isNamed = target.kind === "tcp" && !isLocalOnlyAddress(target.host);
+  const port = target.kind === "tcp" ? target.port : 80;
+  const address = formatHostAndPort({ host: isNamed ? target.host : node, port });
+  return `${tls === null ? "http" : "https"}://${address}${prefix}${path}`;
 }

@@ -4,7 +4,7 @@ import type { JobRun, RunProfile } from "../../../../contract/model/jobs";
 import type { JsonFieldReader } from "../../../remote/probe/parse/json";
 import type { AskHost, JobSource, ReportedRun, RunList } from "../../api/jobs";
 import { readRunningSpark } from "../job-runs/spark-application";
-import { locateServer, readJson, type WebServer } from "../job-runs/web-server";
+import { formatPageUrl, locateServer, readJson, type WebServer } from "../job-runs/web-server";
 import { buildGetCall } from "../rest/details";
 import { applicationsPath } from "./applications";
 import { readContainerLogs } from "./container-logs";
@@ -109,6 +109,10 @@ function toRun(application: JsonFieldReader, access: YarnAccess): ReportedRun {
   return {
     ...run,
     ...(type === "SPARK" && { isArchived: true }),
+    lookAt:
+      run.endedAt === null
+        ? formatPageUrl(access.resourceManager, `/proxy/${run.id}/`)
+        : `yarn logs -applicationId ${run.id}`,
     diagnostics: application.textOrNull("diagnostics") ?? "",
     logAdvice: createMessage("jobs/log-unread", { id: run.id }),
     readProfile: (ask) => readProfile(ask, access.resourceManager, run, type),

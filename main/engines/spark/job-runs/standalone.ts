@@ -3,7 +3,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { JobRun } from "../../../../contract/model/jobs";
 import type { ReportedRun, RunRequest } from "../../api/jobs";
 import { readRunningSpark } from "../../shared/job-runs/spark-application";
-import { locateServer } from "../../shared/job-runs/web-server";
+import { formatPageUrl, locateServer } from "../../shared/job-runs/web-server";
 import type { ListedApplication, MasterStatus } from "../readings/daemons";
 import { buildWebLogin } from "../settings";
 import type { SparkSnapshot } from "../snapshot";
@@ -11,7 +11,9 @@ import { readApplicationId, readDriverLogs, readExecutorLogs } from "./worker-lo
 
 /** A driver makes its application within this time. The limit keeps the logs of long-lived drivers from being read again. */
 const maxLeadMs = 10 * 60_000;
-const endStates: readonly string[] = ["FINISHED", "FAILED", "KILLED", "ERROR"];
+/** A supervised driver that has lost its worker ends as `RELAUNCHING`, and the master starts it again under a new ID. */
+const failedStates: readonly (string | undefined)[] = ["FAILED", "ERROR", "RELAUNCHING"];
+const endStates = ["FINISHED", "KILLED", ...failedStates];
 
 const hasEnded = ({ state }: ListedApplication): boolean => endStates.includes(state);
 
@@ -67,6 +69,7 @@ function toApplicationRun(
     ...{ submittedAt: startedAtMs, startedAt: null, endedAt: isOver ? startedAtMs + elapsedMs : null },
     ...(isOver ? readOutcome(application, driver) : { outcome: isWaiting(application) ? "waiting" : "running" }),
     diagnostics: "",
+    ...linkToMaster(snapshot, `/app/?appId=${id}`),
     ...(areExecutorsAtFault && { sign: "executors" }),
     ...(driver && { driverId: driver.id, ...findDriverSign(snapshot, driver) }),
     readLogs: (ask) =>
@@ -88,9 +91,16 @@ function toDriverRun(snapshot: SparkSnapshot, driver: ListedApplication): Report
     ...{ id, name, owner, queue: "", attemptCount: null, memoryMbSeconds: null, diagnostics: "" },
     ...{ submittedAt: startedAtMs, startedAt: null, endedAt: startedAtMs, isEndUnknown: true },
     ...readOutcome(driver, driver),
+    ...linkToMaster(snapshot, "/"),
     ...findDriverSign(snapshot, driver),
     readLogs: (ask) => readDriverLogs(ask, snapshot, driver),
   };
+}
+
+function linkToMaster({ leader }: SparkSnapshot, path: string): Pick<JobRun, "lookAt"> {
+  return leader
+    ? { lookAt: formatPageUrl({ node: leader.node, login: buildWebLogin(leader.memberConfig) }, path) }
+    : {};
 }
 
 function isWaiting({ state, cores }: ListedApplication): boolean {
@@ -104,7 +114,7 @@ function readOutcome(
 ): Pick<JobRun, "outcome" | "doubt"> {
   const states = [application.state, driver?.state];
   if (states.includes("KILLED")) return { outcome: "killed" };
-  if (states.includes("FAILED") || states.includes("ERROR")) return { outcome: "failed" };
+  if (states.some((one) => failedStates.includes(one))) return { outcome: "failed" };
   if (driver !== undefined) return { outcome: "succeeded" };
   return { outcome: "unknown", doubt: createMessage("jobs/outcome-not-at-master") };
 }
@@ -112,7 +122,7 @@ function readOutcome(
 /** `ERROR` also means that a driver could not be launched, but its worker is then still alive. */
 function findDriverSign({ workers }: SparkSnapshot, { state, workerId }: ListedApplication): Pick<ReportedRun, "sign"> {
   const isWorkerAlive = workers?.some((one) => one.id === workerId && one.state !== "DEAD");
-  return state === "ERROR" && isWorkerAlive === false ? { sign: "lost-node" } : {};
+  return state === "RELAUNCHING" || (state === "ERROR" && isWorkerAlive === false) ? { sign: "lost-node" } : {};
 }
 
 function locateDriver({ leader, applications }: SparkSnapshot, id: string): ReturnType<typeof locateServer> {

@@ -7,6 +7,7 @@ import { judgeJobs } from "../../../../main/monitor/jobs/judge";
 import { cleanRunName, getJobName } from "../../../../main/monitor/jobs/names";
 import { buildJobsOverview } from "../../../../main/monitor/jobs/overview";
 import { selectKeptRuns } from "../../../../main/monitor/jobs/retention";
+import { explainLog } from "../../../../main/monitor/jobs/failure";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 /** Day 0 is a Monday, in the local time zone. */
@@ -207,8 +208,51 @@ it.each([
   expect(getJobName(cleanRunName(name))).toBe(job);
 });
 
+describe("a number in a run's name", () => {
+  const listNames = (runs) =>
+    judgeJobs(runs, {}, at(3))
+      .map(({ name }) => name)
+      .sort();
+
+  it("is variable if it does not recur, also after a retry", () => {
+    const runs = [11, 12, 13, 13].map((build, index) =>
+      run(`export-eu2-47${build}`, at(0, index), index > 1 ? failed() : {}),
+    );
+    expect(listNames(runs)).toEqual(["export-eu2-*"]);
+    expect(tell(runs, at(0, 5))).toEqual(["watch jobs/Failed"]);
+  });
+
+  it("keeps jobs apart if it recurs", () => {
+    const runs = range(6).map((build) => run(`shard-${build % 2} #${build}`, at(0, build)));
+    expect(listNames(runs)).toEqual(["shard-0 #*", "shard-1 #*"]);
+  });
+});
+
+it("an important job without a deadline pages once its hung run reaches the next due time", () => {
+  const runs = [...nightly(range(8)), run("billing-20270118", at(8), { outcome: "running", endedAt: null })];
+  const marks = [{ name: "billing-*" }];
+  expect(tell(runs, at(8, 12), marks)).toEqual(["watch jobs/Late"]);
+  expect(tell(runs, at(9, 2.1), marks)).toEqual(["degraded jobs/MissesDeadline"]);
+  expect(tell(runs, at(9, 2.1))).toEqual(["watch jobs/Late"]);
+});
+
+it("ad hoc jobs that end with the same unknown error are one finding, which quotes its chain and says where to look", () => {
+  const failure = explainLog(`org.apache.flink.runtime.JobException: Recovery is suppressed
+Caused by: java.io.IOException: unable to open the connection
+\tat a.B.open(B.java:1)
+Caused by: org.postgresql.util.PSQLException: Connection to db-3:5432 refused.
+Caused by: java.net.ConnectException: Connection refused`);
+  const runs = ["a", "b", "c"].map((name) => run(name, at(0), { outcome: "failed", failure, lookAt: `logs ${name}` }));
+  const [finding, ...others] = find(runs, at(0, 2.5));
+  expect([finding.code, finding.facts.lookAt, others]).toEqual(["jobs/ManyFailed", "logs a", []]);
+  expect(finding.diagnosis.causes).toMatchObject([{ repair: null, quotes: [{ text: failure.error }] }]);
+  expect(failure.error).toMatch(/^java.io.IOException.*db-3:5432.*ConnectException: Connection refused$/);
+});
+
 it("a flood of queries does not push out a nightly job, and runs end after 90 days", () => {
-  const flood = range(12_000).map((index) => run(`q${index.toString(36)}x`, at(95) + index));
+  const flood = range(12_000).map((index) =>
+    run(`q${index.toString(26).replace(/\d/g, (digit) => "QRSTUVWXYZ"[digit])}`, at(95) + index),
+  );
   const kept = selectKeptRuns([...range(95).map((day) => run("billing", at(day))), ...flood], at(95) + dayMs / 2);
   expect(kept.filter(({ name }) => name === "billing")).toHaveLength(89);
   expect(kept).toHaveLength(10_089);

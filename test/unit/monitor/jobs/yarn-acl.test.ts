@@ -17,7 +17,10 @@ function listRuns(hasAccess) {
     });
     return Promise.resolve({ kind: "value", value: parse(JSON.stringify({ apps: { app } })) });
   };
-  return createYarnJobSource({ resourceManager: { node: "y1", login: {} }, parseResponse: parseJsonObject })({
+  return createYarnJobSource({
+    resourceManager: { node: "y1", login: { target: { kind: "tcp", host: "127.0.0.1", port: 8088 }, tls: null } },
+    parseResponse: parseJsonObject,
+  })({
     ask,
     sinceMs: 0,
   });
