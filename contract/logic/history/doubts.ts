@@ -46,6 +46,18 @@ export function listProbableOutages(episodes: Episodes): readonly EndedInterval[
   return uniteIntervals(episodes.filter(isSuspicion).filter(isProbable));
 }
 
+/** Lists the times from a leader's becoming unreadable to its replacement. Its peers may go on naming it until then. */
+export function listTimesWithoutLeader(episodes: Episodes): readonly EndedInterval[] {
+  const isUnread = (member: string, during: EndedInterval): boolean =>
+    episodes.every((one) => one.told.kind !== "role" || one.told.member !== member || !sharesTime(one, during));
+  return listLeaderChanges({ episodes }).flatMap(({ fromMs, before, unwatchedFromMs }) => {
+    if (before === null || before.gapMs === 0 || before.gapMs > maxAwaitedMs || unwatchedFromMs !== undefined)
+      return [];
+    const gap: EndedInterval = { fromMs: fromMs - before.gapMs, untilMs: fromMs, end: "over" };
+    return isUnread(before.member, gap) ? gap : [];
+  });
+}
+
 /** No poll precedes the first one of a monitoring period, which may have read only some of the hosts. */
 function endedDuringStartUp({ told, fromMs, untilMs, end }: EventActivePeriod): boolean {
   const isOfFirstPoll = told.kind === "finding" && told.previousPollMs === undefined;

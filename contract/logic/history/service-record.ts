@@ -13,6 +13,7 @@ import {
   listConfirmedOutages,
   listDoubtsAroundOutages,
   listProbableOutages,
+  listTimesWithoutLeader,
   listWaitsForLostServers,
 } from "./doubts";
 import { compareByStart, type EndedInterval, overlay, sharesTime } from "./intervals";
@@ -111,7 +112,7 @@ function settleDoubts(polled: Timeline, episodes: Episodes, confirmed: readonly 
     const outage = polled.find((one) => isDowntime(one) && intervalsOverlap(one, doubt));
     return part.service === "unknown" && outage !== undefined ? { ...part, service: outage.service } : part;
   });
-  return overlay(withHangs, listProbableOutages(episodes), (part) =>
+  return overlay(withHangs, [...listProbableOutages(episodes), ...listTimesWithoutLeader(episodes)], (part) =>
     isDowntime(part) ? part : { ...part, service: "unknown", basis: "suspicion" },
   );
 }
@@ -204,13 +205,16 @@ function wasDownBefore(timeline: Timeline, { finding }: StoppedInterval): boolea
   );
 }
 
-/** Gives each disruption the readings between which it began and ended. Nothing is known of an edge beside unknown time. */
+/** Gives each disruption the readings between which it began and ended. Polls say nothing of an edge beside unknown time. */
 function addRanges(timeline: Timeline, episodes: Episodes): Timeline {
-  const polls = episodes.filter(({ told }) => told.kind !== "pause");
-  const pauses = episodes.filter(({ told }) => told.kind === "pause");
-  const ranges = new Map([...polls, ...pauses].flatMap(({ told, ...interval }) => listEdges(told, interval)));
-  const findRange = (atMs: number, beside: ServiceInterval | undefined): TimeRange | undefined =>
-    beside === undefined || beside.service === "unknown" ? undefined : ranges.get(atMs);
+  const mapEdges = (some: Episodes): ReadonlyMap<number, TimeRange> =>
+    new Map(some.flatMap(({ told, ...interval }) => listEdges(told, interval)));
+  const polled = mapEdges(episodes.filter(({ told }) => told.kind !== "pause"));
+  const measured = mapEdges(episodes.filter(({ told }) => told.kind === "pause"));
+  const findRange = (atMs: number, beside: ServiceInterval | undefined): TimeRange | undefined => {
+    if (beside === undefined) return undefined;
+    return measured.get(atMs) ?? (beside.service === "unknown" ? undefined : polled.get(atMs));
+  };
   return timeline.map((one, at) => {
     if (!isDowntime(one) && one.basis !== "suspicion") return one;
     const fromRange = findRange(one.fromMs, timeline[at - 1]);

@@ -7,6 +7,7 @@ import { hasFindingTrait } from "../../../contract/logic/traits";
 import type { FeltTime, Finding } from "../../../contract/model/health";
 import {
   dateEnd,
+  dateStall,
   dateStart,
   getLengthMs,
   joinWork,
@@ -33,6 +34,8 @@ export interface WorkMemory {
   readonly usual: readonly Work[];
   /** The servers that led when the work was last seen. */
   readonly leaders: readonly string[];
+  /** Those that led at the last reading. */
+  readonly lastLeaders: readonly string[];
   /** A reading that is too short to be judged alone. */
   readonly pending: Work | null;
   readonly last: RatedWork | null;
@@ -58,6 +61,7 @@ export interface WorkPoll {
 export const noWork: WorkMemory = {
   usual: [],
   leaders: [],
+  lastLeaders: [],
   pending: null,
   last: null,
   gap: null,
@@ -66,6 +70,8 @@ export const noWork: WorkMemory = {
 };
 
 const minWorkMs = 2_500;
+const minStallMs = 12_000;
+const maxStallShare = 0.5;
 /** The loss of a leader is seen within this time. Work that stopped earlier was stopped by its owner, as before a switchover. */
 const noticeMs = { fault: 12_000, plannedWork: 5_000 };
 /** Other faults need up to this long to be reported, and a finding that is older than the second did not stop the work. */
@@ -82,9 +88,16 @@ export function noteWork(before: WorkMemory, poll: WorkPoll): WorkMemory {
   if (getLengthMs(work) < minWorkMs) return { ...memory, pending: work };
 
   const rated = rateWork(work, memory.usual);
+  if (isStall(rated, memory, poll)) return { ...memory, pending: null, last: null, ended: dateStall(rated) };
   const judged =
     rated.share > lostShare || poll.isSlow ? noteServed(memory, rated, poll) : noteLost(memory, rated, poll);
-  return { ...judged, pending: null, last: rated };
+  return { ...judged, pending: null, last: rated, lastLeaders: poll.leaders };
+}
+
+/** A hung server cannot be read. Its next reading spans the hang, and shows whether it has worked meanwhile. */
+function isStall(work: RatedWork, { gap }: WorkMemory, { findings }: WorkPoll): boolean {
+  const wasSuspected = findings.some(({ mayBeCritical }) => mayBeCritical);
+  return gap === null && wasSuspected && getLengthMs(work) >= minStallMs && work.share <= maxStallShare;
 }
 
 function isOutage(finding: Finding): boolean {
@@ -96,7 +109,9 @@ function noteServed(memory: WorkMemory, work: RatedWork, { leaders }: WorkPoll):
   const { gap, last } = memory;
   const usual = [...memory.usual, work].slice(-usualSampleCount);
   const ended = gap?.explainedAtMs == null || last === null ? memory.ended : closeGap(gap, dateEnd(last, work));
-  return { ...memory, usual, leaders, gap: null, ended };
+  // The first reading of a new leader includes what it applied as a replica, so it does not show that clients have moved.
+  const hasLed = leaders.every((one) => memory.lastLeaders.includes(one));
+  return { ...memory, usual, leaders: hasLed ? leaders : memory.leaders, gap: null, ended };
 }
 
 function noteLost(memory: WorkMemory, work: RatedWork, poll: WorkPoll): WorkMemory {

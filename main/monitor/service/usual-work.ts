@@ -91,3 +91,16 @@ export function dateEnd(lost: RatedWork, after: RatedWork): Pick<FeltTime, "unti
     untilRange: { earliestMs: Math.round(after.fromMs - Math.max(earlyMs, publishDelayMs)), latestMs: after.untilMs },
   };
 }
+
+/** The work that a long reading has was done at its start and its end, in unknown parts. */
+export function dateStall(work: RatedWork): FeltTime {
+  const { fromMs, untilMs } = work;
+  const servedMs = Math.round(work.share * getLengthMs(work));
+  return {
+    basis: "counters",
+    fromMs: fromMs + Math.round(servedMs / 2),
+    untilMs: untilMs - Math.round(servedMs / 2),
+    fromRange: { earliestMs: fromMs, latestMs: fromMs + servedMs },
+    untilRange: { earliestMs: untilMs - servedMs - publishDelayMs, latestMs: untilMs },
+  };
+}

@@ -17,6 +17,8 @@ import { listStories, stories } from "./stories";
 
 /** The default interval, and the time that a poll takes. */
 const pollMs = 6_000;
+/** A report rounds both ends of a range outwards, to whole seconds. */
+const roundingMs = 2_000;
 /** A shorter pause between two writes is slowness. */
 const shortestPauseMs = 2_500;
 /** Evenkeel needs 40 seconds to learn what is usual. */
@@ -85,7 +87,7 @@ function judgeReport(reported: ReportedDowntime, pausesMs: readonly number[]): R
     failures: listFailures({
       "the client's outage is longer than the reported range": longMs > maxMs,
       "the client's outage is shorter than the reported range": clientMs < minMs,
-      "the range is wider than two polls": maxMs - minMs > 2 * pollMs * episodeCount,
+      "the range is wider than two polls": maxMs - minMs > 2 * pollMs * episodeCount + roundingMs,
     }),
     counts: { outages: pausesMs.length, "slow periods reported": Number(slowMs > 0) },
     remarks: [

@@ -1,6 +1,7 @@
 import { createRedisServerRules } from "../server/health";
 import { listMasters, type SentinelSnapshot } from "./snapshot";
 import {
+  isDeposed,
   type SentinelRule,
   splitBrainRule,
   noMasterRule,
@@ -50,5 +51,6 @@ export const sentinelHealthRules: readonly SentinelRule[] = [
     "redis-sentinel",
     ({ members }) => members,
     (snapshot, member) => listMasters(snapshot).some((master) => master.member !== member),
+    isDeposed,
   ),
 ];

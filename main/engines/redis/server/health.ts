@@ -58,11 +58,13 @@ type ServerDetection<D = DetectedProblem> = Omit<D, "subject" | "evidence"> &
 /**
  * Creates the health rules that apply to any Redis server or sentinel. Finding codes and messages use the given
  * engine's prefix. `hasOtherMaster` returns true if another server is known to be the master of this member's data.
+ * `isDeposed` returns true for a master to which no client is sent any longer.
  */
 export function createRedisServerRules<S>(
   engine: RedisEngine,
   listServers: (snapshot: S) => readonly RedisServer[],
   hasOtherMaster: (snapshot: S, member: string) => boolean,
+  isDeposed: (snapshot: S, member: string) => boolean = () => false,
 ): readonly FindingRule<S>[] {
   const detectPerServer =
     <D>(detect: (server: RedisServer, snapshot: S) => ServerDetection<D> | null) =>
@@ -103,7 +105,9 @@ export function createRedisServerRules<S>(
     createRule("NodeLoading", detectLoading),
     createRule("ReplicaCopying", detectFullSyncInProgress),
     createRule("PersistenceFails", (server) => detectPersistenceFailure(engine, server)),
-    createRule("WritesRefused", detectTooFewReplicas),
+    createRule("WritesRefused", (server, snapshot) =>
+      isDeposed(snapshot, server.member) ? null : detectTooFewReplicas(server),
+    ),
     createRule("RemoteClientsRefused", detectRemoteClientsRefused),
     createRule("WritesPaused", detectLongWritePause),
     {

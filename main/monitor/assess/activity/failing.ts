@@ -37,6 +37,8 @@ export const plainShare = 0.5;
 /** The health checks of a few load balancers stay below this rate. */
 const maxCheckPerSecond = 3;
 const riseFactor = 1.5;
+/** A steady error varies this much from step to step. */
+const noiseFactor = 1.2;
 const logWindowMs = 30_000;
 const maxLoggedKinds = 10;
 
@@ -44,8 +46,19 @@ const maxLoggedKinds = 10;
 export function isFailing(span: ActivitySpan, calm: Calm | null, window = span): boolean {
   const errors = listErrors(span);
   if (calm === null) return exceeds(span, errors, null);
+  if (!hasAnyErrorRisen(span, calm)) return false;
   if (getCountPerSecond(span, errors) * 60 >= minFailuresPerMinute && isAnyOperationLost(window, calm)) return true;
   return (exceeds(span, errors, null) || exceeds(span, errors, calm.errorShare)) && hasVictim(span, calm, window);
+}
+
+/** A replica that gets less to apply has lost work too, but its usual errors have not taken that work's place. */
+function hasAnyErrorRisen(span: ActivitySpan, { total }: Calm): boolean {
+  const getRate = (of: ActivitySpan, kind: string): number =>
+    getCountPerSecond(
+      of,
+      listErrors(of).filter((one) => one.kind === kind),
+    );
+  return listErrors(span).some(({ kind }) => getRate(span, kind) > getRate(total, kind) * noiseFactor);
 }
 
 /** The error of an open finding is known to be no health check's, so it counts below their rate too. */

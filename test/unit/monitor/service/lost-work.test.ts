@@ -14,14 +14,17 @@ function watch(calm = () => ({})) {
   const follower = followService();
   const firstSeen = new Map();
   let [nowMs, previous] = [0, null];
-  function poll({ leader = "a", requests = 20, writes = requests / 4, findings = [], verdict = {} } = {}, count = 1) {
+  function poll(
+    { leader = "a", requests = 20, writes = requests / 4, findings = [], verdict = {}, polls = 1 } = {},
+    count = 1,
+  ) {
     let result;
     for (let left = count; left > 0; left -= 1) {
       const span = {
-        startMs: nowMs,
-        observedMs: pollMs,
-        requests: requests * 5,
-        writtenRows: writes * 5,
+        startMs: nowMs - (polls - 1) * pollMs,
+        observedMs: polls * pollMs,
+        requests: requests * 5 * polls,
+        writtenRows: writes * 5 * polls,
         failures: [],
       };
       nowMs += pollMs;
@@ -60,6 +63,16 @@ describe("work that a fault has stopped", () => {
     const { poll } = watch();
     expect(poll({ writes: 0 }, 11).times).toEqual([]);
     expect(listSeconds(poll({ writes: 0, findings: [failing] }, 2))).toEqual([[60, null]]);
+  });
+
+  it.each([
+    [0.125, [[62.5, 97.5]]],
+    [1, []],
+  ])("is read from a reading that spans a doubt and has %d of the usual work", (share, expected) => {
+    const { poll } = watch();
+    const doubt = find("db/NoPrimary", "unknown", { mayBeCritical: true });
+    poll({ leader: null, findings: [doubt] }, 7);
+    expect(listSeconds(poll({ requests: 20 * share, polls: 8 }))).toEqual(expected);
   });
 
   it("ends with the fault if the clients have given up", () => {
@@ -117,6 +130,12 @@ describe("after a failover", () => {
     expect(listCodes(poll({ leader: "b", writes: 0 }, 100).findings)).toEqual(["access/ClientsNotMoved"]);
     const back = poll({ leader: "b" });
     expect([listSeconds(back), back.findings]).toEqual([[[90, 620]], []]);
+  });
+
+  it("what the new leader applied as a replica is not taken for the clients' arrival", () => {
+    const { poll } = watch();
+    poll({ leader: "b", requests: 8 });
+    expect(listCodes(poll({ leader: "b", requests: 0 }, 10).findings)).toEqual(["access/ClientsNotMoved"]);
   });
 
   it("the operator's word ends the outage for good", () => {

@@ -46,6 +46,13 @@ export const splitBrainRule: SentinelRule = {
   },
 };
 
+/** Returns true if the sentinels send clients to another server, which is a master too. */
+export function isDeposed(snapshot: SentinelSnapshot, member: string): boolean {
+  const { advertisedMaster } = snapshot;
+  const advertised = advertisedMaster && getServerNameByAddress(snapshot, advertisedMaster.address);
+  return advertised !== member && listMasters(snapshot).some((one) => one.member === advertised);
+}
+
 /** A sentinel demotes a returning master at its first INFO after 8 seconds, and sends INFO every 10. */
 const demotionSeconds = 30;
 /** A sentinel reconnects and pings once a second, so it still flags a server that has only just started. */
