@@ -81,22 +81,14 @@ function renderTemplate(
         if (choice !== undefined) return formatIcuChoice(language, choice, param);
         if (language === "zh-CN" && isNameList(name, param)) return String(param).replaceAll(", ", "、");
         const nestedTemplate =
-          typeof param === "string" ? findTemplate(catalogue, param === "" ? "assess/none" : param) : undefined;
+          typeof param === "string" ? getMessageTemplate(catalogue, param === "" ? "assess/none" : param) : undefined;
         return nestedTemplate === undefined
           ? formatMessageParam(language, param, format, facts, timeZone)
           : fill(nestedTemplate, depth + 1);
       },
     );
-  const template = findTemplate(catalogue, code);
+  const template = getMessageTemplate(catalogue, code);
   return template === undefined ? `${code} ${JSON.stringify(facts)}` : fill(template, 0);
-}
-
-/** A symptom has no remedy. In its place, also where an earlier release has stored one, stands that the cause is not known. */
-function findTemplate(catalogue: Catalogue, code: string): string | undefined {
-  const own = getMessageTemplate(catalogue, code);
-  if (own !== undefined || !code.endsWith(".remedy")) return own;
-  const isSymptom = Object.hasOwn(catalogue, code.slice(0, -".remedy".length));
-  return isSymptom ? getMessageTemplate(catalogue, "investigate/label.no-cause") : undefined;
 }
 
 /** The parameters that list servers or hosts. Others may hold a command or a setting, whose commas must stay. */

@@ -9,6 +9,7 @@ import {
   identifyFinding,
   isDoubt,
   isProbablyDown,
+  isThingsToCheck,
   listDownMembers,
   listFindingsCausedBy,
 } from "./findings";
@@ -215,10 +216,10 @@ export function findWayBack(
   if (listDownMembers(explained.filter(({ kind }) => kind === "stopped")).length === 0) return null;
   const remedy = getFindingMessage(finding, has, "remedy");
   const isListed = listRepairs(finding, diagnosis, has).some(({ code }) => code === remedy.code);
-  return has(remedy.code) && !isListed ? remedy : null;
+  return has(remedy.code) && !isListed && !isThingsToCheck(remedy) ? remedy : null;
 }
 
-/** Lists the repairs of the causes, or else the finding's own remedy. A symptom without a cause has neither. */
+/** Lists the repairs of the causes, or else the finding's own remedy. A symptom has things to check in its place. */
 export function listRepairs(
   finding: Finding,
   diagnosis: Diagnosis | null,

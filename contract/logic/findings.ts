@@ -278,16 +278,30 @@ export function getFindingMessage(
   if (part === "remedy" && "fencedAt" in facts) return { code: "assess/stays-fenced", facts };
   if (part === "remedy" && typeof facts["remedy"] === "string" && has(facts["remedy"]))
     return { code: facts["remedy"], facts };
-  // The remedy of such a finding only quotes its advice, and a symptom has none.
-  const { advice } = facts;
-  if (part === "remedy" && typeof advice === "string" && advice.endsWith(".remedy") && !has(advice))
-    return { code: advice, facts };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   // A rule can word one situation differently without changing the message of stored findings.
   const headline = `${String(facts["headline"])}${level === "unknown" ? ".doubt" : ""}`;
   if (part === "title" && "headline" in facts && (level !== "unknown" || has(headline)))
     return { code: headline, facts };
+  if (part === "remedy") return getOwnAdvice(finding, `${messageCode}.remedy`, has);
   return { code: part === "title" ? messageCode : `${messageCode}.${part}`, facts };
+}
+
+const thingsToCheckCode = "investigate/things-to-check";
+
+/** A symptom has no remedy, because a wrong repair is worse than none. It has up to three things to check instead. */
+function getOwnAdvice({ code, facts }: Finding, remedy: string, has: (code: string) => boolean): Message {
+  // Some remedies only quote the advice for a cause.
+  const { advice } = facts;
+  const needed = typeof advice === "string" && advice.endsWith(".remedy") ? advice : remedy;
+  if (has(needed)) return { code: remedy, facts };
+  const checks = `${code}.check`;
+  return has(checks) ? { code: thingsToCheckCode, facts: { ...facts, checks } } : { code: needed, facts };
+}
+
+/** Such advice has its own label, and must never be called a repair. */
+export function isThingsToCheck({ code }: Message): boolean {
+  return code === thingsToCheckCode;
 }
 
 /**

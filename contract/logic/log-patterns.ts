@@ -93,7 +93,7 @@ function describeEntry(entry: LogEntry<PlainLogLine>): Description {
   const explanation = (own.find(isGrave) ?? entry[0]).explanation;
   const isSession = isOfSession(entry);
   const kind = classifyEntry(own, head, isSession);
-  const isFailedSession = isSession && isErrorLevel(head) && explanation?.isByDesign !== true;
+  const isFailedSession = isSession && isErrorLevel(head);
   const summary = toLogTemplate(head.message);
   const exception = describeException(own);
   return {

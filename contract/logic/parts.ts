@@ -54,7 +54,7 @@ export function listBreakdowns(finding: Finding, findings: readonly Finding[]): 
   const distinct = groupBy(all, ({ title }) => identifyMessage(title)).map((same) => same.find(hasParts) ?? same[0]);
   const unread = distinct.filter((one) => "reason" in one && one.reason.code !== "parts/unrecorded");
   const shown = [...distinct.filter(hasParts).slice(0, maxShownBreakdowns), ...unread.slice(0, 1)];
-  return shown.length > 0 ? shown : distinct.slice(0, 1);
+  return shown.length > 0 ? shown : distinct.filter((one) => "reason" in one).slice(0, 1);
 }
 
 /** Returns the amount and the share of a part. The share is empty if there is no total. */

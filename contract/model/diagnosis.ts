@@ -22,6 +22,8 @@ const causeSchema = z.object({
   certainty: z.enum(["proved", "likely"]).optional(),
   /** The member on whose host a test has shown the fault, if that keeps it from writing or from being reached. */
   origin: z.string().optional(),
+  /** Set if this is another finding, which did not begin the outage but keeps it from ending. */
+  isWeakness: z.literal(true).optional(),
   quotes: z.array(quoteSchema),
   /** Null if another cause has the repair, or else the finding's own remedy applies. */
   repair: messageSchema.nullable(),

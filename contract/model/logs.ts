@@ -11,8 +11,6 @@ export const logPatternMatchSchema = z.object({
   keepsRunning: z.literal(true).optional(),
   /** Set if each such line is a client's request that failed. */
   failsRequests: z.literal(true).optional(),
-  /** Set if the server has failed a request by design, which its client may repeat. */
-  isByDesign: z.literal(true).optional(),
 });
 
 export const logSeveritySchema = z.enum(["fatal", "error", "warning", "info"]);

@@ -26,6 +26,8 @@ export type FindingTrait =
   | "measured"
   /** The clients that it affects wait longer, but get their answers. That is no downtime. */
   | "slowness"
+  /** While it stands, the servers cannot replace a failed leader by themselves. */
+  | "blocks-takeover"
   /** It holds for the whole cluster, whichever server reported it, as a limit or an alarm does. */
   | "whole-cluster"
   /** About something that has happened. However grave it is, it is no downtime. */

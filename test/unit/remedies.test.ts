@@ -3,6 +3,7 @@ import { formatMessage } from "../../contract/i18n/format-message";
 import { catalogues } from "../../main/catalogue";
 import { hostMonitoringEngine } from "../../main/engines/registry";
 import { engines } from "../../tools/setup/all-engines";
+import { getFindingMessage } from "../../contract/logic/findings";
 
 it("gives a command wherever a remedy names a part of the window", () => {
   const namesWindow = /[A-Z]\w+ (?:tab|page)\b|(?:in|under) (?:App s|S)ettings/;
@@ -36,11 +37,19 @@ it("guesses no cause in the remedy of a finding or a log line", () => {
   expect([...new Set(guesses)]).toEqual([]);
 });
 
-it("says that the cause is not known in place of a symptom's remedy, also of one that was stored", () => {
-  const format = (code, facts = {}) => formatMessage(catalogues.en, "en", { code, facts });
-  expect(format("mysql/WritesStalled.remedy")).toBe("The cause is not known.");
-  expect(format("logs/NewError.remedy", { advice: "kafka/log.directory-failed.remedy" })).toBe(
-    "The cause is not known.",
-  );
-  expect(format("mysql/NoSuchFinding.remedy")).toContain("mysql/NoSuchFinding.remedy");
+it("gives every finding a remedy, or else up to three things to check", () => {
+  const findings = Object.keys(catalogues.en).flatMap((code) => /^([\w-]+\/[A-Z]\w+)\.meaning$/.exec(code)?.[1] ?? []);
+  const countChecks = (code) => catalogues.en[`${code}.check`]?.split("; ").length ?? 0;
+  const symptoms = findings.filter((code) => !(`${code}.remedy` in catalogues.en));
+  expect(symptoms).toContain("mysql/WritesStalled");
+  expect(symptoms.filter((code) => countChecks(code) < 1 || countChecks(code) > 3)).toEqual([]);
+});
+
+it.each([
+  ["mysql/WritesStalled", {}, /^Things to check: .*SHOW FULL PROCESSLIST/],
+  ["logs/NewError", { advice: "kafka/log.directory-failed.remedy" }, /^Things to check: .*evenkeel logs/],
+  ["assess/RequestsSlow", { advice: "assess/cause.restart.remedy" }, /^Wait for the caches to fill\.$/],
+])("advises on %s with %j", (code, facts, text) => {
+  const advice = getFindingMessage({ code, facts, level: "degraded" }, (one) => one in catalogues.en, "remedy");
+  expect(formatMessage(catalogues.en, "en", advice)).toMatch(text);
 });

@@ -6,6 +6,7 @@ import type { Diagnosis, Quote } from "../../../contract/model/diagnosis";
 import type { Finding } from "../../../contract/model/health";
 import type { CommandOutput } from "./context";
 import { addTranslatedText, isKnownMessageCode } from "./output";
+import { isThingsToCheck } from "../../../contract/logic/findings";
 
 type Label = "cause" | "likely-cause" | "repair" | "last-error" | "ruled-out" | "unread" | "changes";
 
@@ -63,7 +64,11 @@ export function formatDiagnosis(
         ...cause.quotes.map((quote) => `  ${formatQuote(output, quote)}`),
       ]),
       ...formatNotes(output, diagnosis),
-      ...new Set(repairs.flatMap((repair) => formatLabelled(output, "repair", [repair]))),
+      ...new Set(
+        repairs.flatMap((one) =>
+          isThingsToCheck(one) ? output.translate(one) : formatLabelled(output, "repair", [one]),
+        ),
+      ),
     ],
     causeKey:
       causes.length === 0 ? undefined : JSON.stringify([identifyCauses(causes), repairs.map(({ code }) => code)]),

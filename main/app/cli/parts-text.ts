@@ -20,7 +20,6 @@ function formatBreakdown({ translate, language }: CommandOutput, breakdown: Brea
     translate(createMessage("parts/labelled", { title: translate(breakdown.title), text })).trimEnd();
   if ("reason" in breakdown)
     return [label(translate(createMessage("parts/unknown", { reason: translate(breakdown.reason) })))];
-  if (breakdown.parts.length === 0) return [label(translate(createMessage("parts/none")))];
   const figures = breakdown.parts.map((part) => formatPartFigures(breakdown, part, language));
   const align = (row: number, column: 0 | 1): string =>
     (figures[row]?.[column] ?? "").padStart(Math.max(...figures.map((one) => one[column].length)));

@@ -89,6 +89,4 @@ export interface LogPattern {
   readonly keepsRunning?: true;
   /** Set if each matching line is a client's request that failed. One is then a warning, and a repetition is degraded. */
   readonly failsRequests?: true;
-  /** Set if the server fails a request by design, and clients may repeat it. Such an error only warns, and can become usual. */
-  readonly isByDesign?: true;
 }

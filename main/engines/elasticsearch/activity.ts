@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { groupBy } from "../../../contract/logic/lists";
 import type { FailureCount } from "../../../contract/model/activity";
-import { type ServerActivity, convertReading } from "../api/activity";
+import { unnamedError, type ServerActivity, convertReading } from "../api/activity";
 import { canaryName } from "../api/clients";
 import {
   type OperationWork,
@@ -16,9 +16,6 @@ import type { CopyProgress } from "./readings/activity";
 import type { NodeStats } from "./readings/node";
 import type { ShardWork } from "./readings/work";
 import { type SearchSnapshot, listDataNodes } from "./snapshot";
-
-/** The server has no name for this failure. */
-export const unindexedWrites = "not_indexed";
 
 export function listSearchActivity(snapshot: SearchSnapshot): readonly ServerActivity[] {
   const { master } = snapshot;
@@ -60,7 +57,7 @@ function compareWork(before: NodeStats, now: NodeStats): WorkIncrease | null {
     })),
     { kind: "query_failure", count: countFailed("search") },
     { kind: "index_failed", count: countFailed("index"), mayBeDeliberate: true },
-    { kind: unindexedWrites, count: countUnindexedWrites(before.work, now.work) },
+    { kind: unnamedError, count: countUnindexedWrites(before.work, now.work) },
   ];
   return { rows, failures: failures.filter(({ count }) => count > 0), isTimed: true };
 }

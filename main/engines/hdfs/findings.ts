@@ -121,11 +121,13 @@ const own: EngineFindings<keyof typeof messages, HdfsSnapshot> = {
   },
   "hdfs/FencingCannotWork": {
     level: "degraded",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     checks: "states-its-cause",
   },
   "hdfs/FencingKeyMissing": {
     level: "degraded",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     checks: "states-its-cause",
   },
@@ -203,6 +205,7 @@ const own: EngineFindings<keyof typeof messages, HdfsSnapshot> = {
   },
   "hdfs/NoZooKeeper": {
     level: "degraded",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     checks: [checkLinks(listControllerLinks), checkControllerLogs],
   },
@@ -276,6 +279,7 @@ const own: EngineFindings<keyof typeof messages, HdfsSnapshot> = {
   // It explains a stopped failover controller too, because a controller exits if it cannot re-establish its ZooKeeper session.
   "hdfs/ZooKeeperQuorumLost": {
     level: "degraded",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     checks: "states-its-cause",

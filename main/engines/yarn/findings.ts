@@ -40,6 +40,7 @@ const own: EngineFindings<keyof typeof messages, YarnSnapshot> = {
   },
   "yarn/NoZooKeeper": {
     level: "degraded",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     checks: [checkLogs({ failure: /ClientCnxn: .{0,200}(?:error|Closing socket|timed out)/ })],
   },

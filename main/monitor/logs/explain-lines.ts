@@ -76,7 +76,6 @@ function explainLines(log: string, logs: Parameters<typeof parseLogLines>[1], or
                 ...((found.noticesLoss === true || found.noticesLoss?.test(line)) && { noticesLoss: true }),
                 ...(found.keepsRunning && { keepsRunning: true }),
                 ...(found.failsRequests && { failsRequests: true }),
-                ...(found.isByDesign && { isByDesign: true }),
               },
         ...(severity && { severity }),
         ...(fault && { fault }),

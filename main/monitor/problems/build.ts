@@ -22,6 +22,7 @@ import { companionRules, effectRules } from "./symptoms";
 import { explainByWork } from "./work/explain";
 import { applyStopToOffers } from "./work/planned-stop";
 import { selectOwnWindows } from "./work/windows";
+import { addWeaknesses } from "./weaknesses";
 
 export function buildProblems(
   poll: Poll,
@@ -38,7 +39,7 @@ export function buildProblems(
 
   const withEffects = linkSymptoms(counted, effectRules, scene);
   const withOrigins = addServersAtFault(dropLeftovers(withEffects, scene));
-  const findings = linkSymptoms(withOrigins, companionRules, scene);
+  const findings = [...addWeaknesses(linkSymptoms(withOrigins, companionRules, scene), poll.assessment.takenAt)];
 
   const events = listCrashEvents(scene);
   const problems = groupIntoProblems({ findings, setAside, events }, scene);

@@ -159,6 +159,7 @@ function comesWithOutage(outage: Finding, finding: Finding, scene: Scene): boole
   if (isSplit(finding) || !beganTogether(finding, outage)) return false;
   if (mayBeOutage(finding) && isSameOutage(outage, finding)) return true;
   if (isAbsenceEffect(finding)) return true;
+  if (hasFindingTrait(finding, "blocks-takeover") && finding.level === "degraded") return true;
   if (!reaches(outage, finding, scene)) return false;
   // A suspected outage covers only suspicions of this kind.
   const isCovered = isAlerting(finding) ? outage.level === "critical" : mayBeOutage(finding);

@@ -104,14 +104,15 @@ function listFailures({ root, symptoms }: DueProblem): readonly Finding[] {
   return [root, ...symptoms].filter((one) => isServerFailure(one) || failsToStart(one));
 }
 
-/** While servers are missing, what the survivors complain of is no cause. Only a fault that a test has shown on one is. */
+/** While servers are missing, what the survivors complain of is no cause. Only a weakness is, or a fault that a test has shown. */
 function listCauses(problem: DueProblem, { findings }: Assessment): readonly Cause[] {
   const { root, absentMembers } = problem;
   const all = getDiagnosis(root, findings)?.causes ?? [];
   if (absentMembers.length === 0 || root.subject.kind !== "cluster" || root.level !== "critical") return all;
   const ofFailures = listFailures(problem).flatMap(({ diagnosis }) => diagnosis?.causes ?? []);
   const isAboutAbsent = ({ message }: Cause): boolean => ofFailures.some((one) => one.message === message);
-  return selectBestCauses(all.filter((one) => isAboutAbsent(one) || (isProved(one) && one.origin !== undefined)));
+  const isTested = (one: Cause): boolean => one.isWeakness === true || (isProved(one) && one.origin !== undefined);
+  return selectBestCauses(all.filter((one) => isAboutAbsent(one) || isTested(one)));
 }
 
 /** The lines with which a server exited are its cause, even if no pattern knows them. */

@@ -3,7 +3,7 @@ import { alertLevels } from "../../../contract/model/choices";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Catalogue, type Language, type Message } from "../../../contract/i18n/message";
 import { getCauseLabel, getDiagnosis, listRepairs } from "../../../contract/logic/diagnoses";
-import { findRejectedLogin } from "../../../contract/logic/findings";
+import { isThingsToCheck, findRejectedLogin } from "../../../contract/logic/findings";
 import { splitAtLabel } from "../../../contract/logic/postgresql-labels";
 import { redact, redactAll } from "../../../contract/logic/redact";
 import type { Quote } from "../../../contract/model/diagnosis";
@@ -60,7 +60,9 @@ export function formatCauseAndRepair(
   const label = (part: Parameters<typeof formatLabelled>[0], texts: readonly string[]): readonly string[] =>
     formatLabelled(part, texts, translator);
   const causes = diagnosis?.causes ?? [];
-  const repairs = listRepairs(finding, diagnosis, translator.has).map((one) => translator.format(one));
+  const advice = listRepairs(finding, diagnosis, translator.has);
+  const repairs = advice.filter((one) => !isThingsToCheck(one)).map((one) => translator.format(one));
+  const checks = advice.filter(isThingsToCheck).map((one) => translator.format(one));
   const commands = causes
     .flatMap((one) => one.commands)
     .map(({ node, text }) => translator.format(createMessage("investigate/on-host", { node, command: text })));
@@ -78,7 +80,8 @@ export function formatCauseAndRepair(
   ];
   // The refusal of a login names its own repair. That of the suspected outage would not fit.
   if (finding.mayBeCritical && reason !== undefined) return found.join(" ");
-  return (found.length === 0 ? repairs : [...found, ...label("repair", [...repairs, ...commands])]).join(" ");
+  const explained = found.length === 0 ? repairs : [...found, ...label("repair", [...repairs, ...commands])];
+  return [...explained, ...checks].join(" ");
 }
 
 /** Returns the events to show in chat and e-mail messages: all except withdrawn alerts. */

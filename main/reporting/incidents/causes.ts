@@ -69,11 +69,16 @@ export function listProvedCauses(part: IncidentPart): readonly Cause[] {
   const { outage } = part;
   const failures = listFailures(part).filter((one) => !isOldFailure(outage, one));
   // A replica that lost its source is investigated too, and finds only the failure that is listed already.
-  const findings = [...failures, outage.cause, ...(failures.length > 0 ? [] : outage.consequences)];
-  const causes = findings.flatMap((one) =>
-    one?.level === "unknown" ? [] : (one?.diagnosis?.causes.filter(isProved) ?? []),
-  );
+  const roots = [...failures, ...(outage.cause === null ? [] : [outage.cause])];
+  // A symptom's own cause is dropped when its root has one.
+  const isExplained = failures.length > 0 || roots.some((one) => listOwnProofs(one).length > 0);
+  const findings = isExplained ? roots : [...roots, ...outage.consequences];
+  const causes = findings.flatMap(listOwnProofs);
   return [...new Map(causes.map((one) => [JSON.stringify(one.message), one])).values()].slice(0, maxCauses);
+}
+
+function listOwnProofs({ level, diagnosis }: Finding): readonly Cause[] {
+  return (diagnosis?.causes ?? []).filter((one) => isProved(one) && (level !== "unknown" || one.isWeakness === true));
 }
 
 /** Without a proof, the incident has the likely cause that `status` showed. */

@@ -9,6 +9,7 @@ import {
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
+  isThingsToCheck,
   failoverUnfinishedCode,
   getProblemLevel,
   isProbablyDown,
@@ -260,7 +261,8 @@ function DiagnosisPanel({
       </section>
       <section>
         <h3>
-          <IconTool size={14} aria-hidden /> {t("investigate/label.repair")}
+          <IconTool size={14} aria-hidden />{" "}
+          {t(repairs.some(isThingsToCheck) ? "investigate/label.next" : "investigate/label.repair")}
         </h3>
         {repairs.map((repair) => (
           <p key={JSON.stringify(repair)}>{translateMessage(repair)}</p>

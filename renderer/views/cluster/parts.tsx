@@ -32,8 +32,7 @@ export function LargestParts({
 }
 
 function PartRows({ breakdown }: { readonly breakdown: KnownBreakdown }): ReactElement {
-  const { t, translateMessage, language } = useTranslator();
-  if (breakdown.parts.length === 0) return <p className="small">{t("parts/none")}</p>;
+  const { translateMessage, language } = useTranslator();
   return (
     <ul className="plain-list small">
       {breakdown.parts.map((part, rank) => {

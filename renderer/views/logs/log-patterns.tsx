@@ -122,7 +122,7 @@ function PatternRow({ pattern, nowMs, showLines }: RowProps & { readonly pattern
 }
 
 function PatternText({ pattern }: { readonly pattern: ShownPattern }): ReactElement {
-  const { t } = useTranslator();
+  const { t, has } = useTranslator();
   const { novelty, kind, template, example, explanation } = pattern;
   return (
     <>
@@ -136,7 +136,7 @@ function PatternText({ pattern }: { readonly pattern: ShownPattern }): ReactElem
             {escapeInvisibleChars(line)}
           </Text>
         ))}
-        {explanation !== null && (
+        {explanation !== null && has(`${explanation.code}.remedy`) && (
           <Text size="xs" pt={4}>
             {t(`${explanation.code}.remedy`)}
           </Text>

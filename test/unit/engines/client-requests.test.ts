@@ -149,7 +149,7 @@ describe("Elasticsearch", () => {
     ["indexed documents", "index_total", 2_799, []],
     ["updates that change nothing", "noop_update_total", 2_799, []],
     ["version conflicts", "index_failed", 2_799, [{ kind: "index_failed", count: 10, mayBeDeliberate: true }]],
-    ["refused documents", "", 2_799, [{ kind: "not_indexed", count: 10 }]],
+    ["refused documents", "", 2_799, [{ kind: "ERROR", count: 10 }]],
     ["refused documents on a replica", "", 0, []],
   ])("counts the failures among %s", (_name, grown, primaryBytes, failures) => {
     expect(withWrites(grown, primaryBytes)).toEqual(failures);

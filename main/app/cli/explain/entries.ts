@@ -67,13 +67,14 @@ function describeFinding(sources: Sources, code: string): ReferenceEntry {
     declarations[other]?.explains?.some((one) => one === code),
   );
   const remedies = describe(sources, `${code}.remedy`);
+  const byCause = createMessage("cli/explain.by-cause", { checks: `${code}.check` });
   return buildEntry(sources, code, "finding", {
     level: level === undefined ? [] : [nameLevel(level)],
     meaning: describe(sources, `${code}.meaning`),
     threshold: names.length === 0 ? [] : [names.map((name) => describeThreshold(sources, name)).join("; ")],
     causes: listCodes(causes),
     symptoms: listCodes(explains),
-    repair: remedies.length > 0 ? remedies : [translate(sources, createMessage("cli/explain.by-cause"))],
+    repair: remedies.length > 0 ? remedies : [translate(sources, byCause)],
   });
 }
 

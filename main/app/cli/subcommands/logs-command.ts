@@ -10,7 +10,7 @@ import { logMemoryMs, type LogPatternReport, type ShownPattern } from "../../../
 import { resolveClusterId, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { parseDurationMs } from "../duration";
-import { addTranslatedText, printTable } from "../output";
+import { isKnownMessageCode, addTranslatedText, printTable } from "../output";
 
 /** Without `--verbose`, the list ends after this many patterns. */
 const maxPrintedPatterns = 25;
@@ -106,7 +106,9 @@ function printNewError({ deps, translate }: CommandContext, pattern: ShownPatter
   );
   for (const line of example) deps.out(`  ${line}`);
   if (explanation === null) return;
-  const texts = [explanation.code, `${explanation.code}.remedy`].map((code) => translate({ code, facts: {} }));
+  const texts = [explanation.code, `${explanation.code}.remedy`]
+    .filter(isKnownMessageCode)
+    .map((code) => translate({ code, facts: {} }));
   deps.out(`  ${texts.join(" ")}`);
 }
 

@@ -9,7 +9,6 @@ import { findFullDisk } from "../health/load";
 import { buildFieldLimitCommand, createMappedFieldsProbe } from "../readings/mapped-fields";
 import { buildLogin, type SearchMemberConfig, type searchSettings } from "../settings";
 import type { SearchSnapshot } from "../snapshot";
-import { unindexedWrites } from "../activity";
 
 /** A document is refused as a whole, so an index stays this many fields below its limit. A string takes two. */
 const fieldsPerDocument = 10;
@@ -49,7 +48,8 @@ export const checkUnindexedWrites: Check<SearchSnapshot> = async ({
   snapshot: { master },
   read,
 }) => {
-  if (facts["error"] !== unindexedWrites) return {};
+  // The server has a name for every other failure.
+  if (facts["error"] !== "assess/error.unnamed") return {};
   const mismatch = createCause("elasticsearch/cause.writes-refused", facts);
   if (master === null) return { causes: [mismatch] };
   const probe = createMappedFieldsProbe(buildLogin(master.memberConfig.settings), () => undefined);

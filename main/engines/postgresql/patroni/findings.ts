@@ -69,7 +69,7 @@ const own: EngineFindings<OwnCode, PatroniSnapshot> = {
   },
   "patroni/NoCandidate": {
     level: "degraded",
-    traits: ["absence-effect"],
+    traits: ["blocks-takeover", "absence-effect"],
     consequences: ["clients-refused on-failure"],
     checks: [checkCandidates],
   },
@@ -97,7 +97,7 @@ const own: EngineFindings<OwnCode, PatroniSnapshot> = {
   },
   "patroni/PatroniHung": { level: "degraded", kind: "unresponsive", consequences: [] },
   "patroni/PatroniStopped": { level: "degraded", kind: "stopped", consequences: [], checks: ownExitChecks },
-  "patroni/Paused": { level: "watch", consequences: ["clients-refused on-failure"] },
+  "patroni/Paused": { level: "watch", traits: ["blocks-takeover"], consequences: ["clients-refused on-failure"] },
   "patroni/PendingRestart": { level: "watch", consequences: [] },
   "patroni/PrimaryUnguarded": {
     level: "critical",

@@ -55,7 +55,6 @@ export function listServerLogPatterns(engine: PostgresqlEngineId): readonly LogP
     {
       code: `${engine}/log.recovery-conflict`,
       level: "degraded",
-      isByDesign: true,
       pattern: /due to conflict with recovery/,
     },
     { code: `${engine}/log.archive-failed`, level: "degraded", pattern: /archive command failed/ },

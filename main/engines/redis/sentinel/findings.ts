@@ -27,7 +27,7 @@ const own: EngineFindings<keyof typeof messages, SentinelSnapshot> = {
   "redis-sentinel/MasterUntold": { level: "critical", consequences: ["data-lost eventually"], checks: sentinelChecks },
   "redis-sentinel/NoGoodReplica": {
     level: "degraded",
-    traits: ["absence-effect"],
+    traits: ["blocks-takeover", "absence-effect"],
     consequences: ["clients-refused on-failure"],
     checks: [stateUnderSummary],
   },
@@ -47,6 +47,7 @@ const own: EngineFindings<keyof typeof messages, SentinelSnapshot> = {
   },
   "redis-sentinel/NoQuorum": {
     level: "critical",
+    traits: ["blocks-takeover"],
     consequences: ["clients-refused on-failure"],
     checks: sentinelChecks,
   },

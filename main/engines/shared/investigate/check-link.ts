@@ -68,6 +68,14 @@ async function checkLink(inquiry: Inquiry<unknown>, link: Link): Promise<CheckRe
     return { unread: [createMessage("investigate/link.untested", facts)] };
 
   if (to?.isReachable === false) return blamePeer(inquiry, "investigate/link.peer-lost", link);
+  // A server on a lost host no longer reports its address, so the silent peer may be that one.
+  if (
+    to === undefined &&
+    outcome !== "refused" &&
+    outcome !== "unresolved" &&
+    inquiry.servers.some((one) => !one.isReachable)
+  )
+    return {};
   const exact = outcome === "refused" && to !== undefined ? await explainRefusal(inquiry, link, to) : null;
   const configured = link.isAdvertised && to !== undefined ? to : from;
   const repair =

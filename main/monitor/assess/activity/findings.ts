@@ -63,6 +63,7 @@ function describeFailures({ server, verdict: { failing }, failingTime }: JudgedS
     onsetAt: failing.sinceMs,
     share: failing.share,
     error: error === unnamedError ? "assess/error.unnamed" : error,
+    ...(failing.target !== undefined && { headline: "assess/RequestsFailing.target", target: shorten(failing.target) }),
     ...(error === server.deadlockKind && {
       headline: "assess/RequestsFailing.deadlocks",
       remedy: "assess/cause.deadlocks.remedy",

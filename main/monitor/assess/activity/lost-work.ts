@@ -1,6 +1,6 @@
 // Decides whether work that succeeded in calm has stopped succeeding, although its clients keep trying.
 // Rates are compared, not shares: when work ends for the night, what remains becomes a larger share but no more frequent.
-import { getOperationKey, getRequestsPerSecond } from "../../../../contract/logic/activity";
+import { getOperationKey, getRequestsPerSecond, rankBy } from "../../../../contract/logic/activity";
 import type { ActivitySpan, OperationRow } from "../../../../contract/model/activity";
 import { getFailedPerSecond, getServedPerSecond, getWrittenRowsPerSecond, type Calm } from "./calm";
 
@@ -16,6 +16,7 @@ const lost = { maxServedShare: 0.1, minAddedFailedShare: 0.1 };
 const failedFactor = 1.5;
 /** Work that is rarer than this is absent from many steps. */
 const minUsualPerSecond = 0.5;
+const targetKinds: readonly OperationRow["kind"][] = ["index", "topic", "table"];
 
 function hasStopped(servedNow: number, servedInCalm: number): boolean {
   return servedInCalm >= minUsualPerSecond && servedNow <= servedInCalm * lost.maxServedShare;
@@ -84,4 +85,22 @@ export function mayUsualWorkFail(span: ActivitySpan, calm: Calm): boolean {
   if (total.operations.some(({ name }) => name === null) || getServedPerSecond(span) < servedPerSecond / 2) return true;
   const failed = listFailedOperations(span, calm);
   return failed.length === 0 || failed.some(({ usual }) => usual.served > 0);
+}
+
+/** Names the index, topic or table that had the most work in calm and has none now. */
+export function findStoppedTarget(span: ActivitySpan, { total }: Calm): string | undefined {
+  const now = measureTargets(span);
+  const stopped = [...measureTargets(total)].filter(([name, usual]) => hasStopped(now.get(name) ?? 0, usual));
+  return rankBy(stopped, ([, usual]) => usual)[0]?.[0];
+}
+
+/** Returns the requests to each index or topic, and the rows written to each table, per second. */
+function measureTargets({ operations, tables, observedMs, tablesMs }: ActivitySpan): ReadonlyMap<string, number> {
+  const requested = operations.flatMap(({ kind, name, requests }) =>
+    name !== null && targetKinds.includes(kind) ? [[name, (1_000 * requests) / observedMs] as const] : [],
+  );
+  const written = tables.map(
+    ({ name, writtenRows = 0 }) => [name, (1_000 * writtenRows) / (tablesMs ?? observedMs)] as const,
+  );
+  return new Map([...requested, ...written]);
 }

@@ -17,6 +17,7 @@ import {
 } from "./failing";
 import { measureLogins, measureKinds, stepRateShare, type RefusalMeasure, type Refusals } from "./refusals";
 import { evenOutResponses, findVictim, getRateShare, isOverloaded, isSlower, type Slowdown } from "./slow";
+import { findStoppedTarget } from "./lost-work";
 
 interface Trouble {
   readonly sinceMs: number;
@@ -37,7 +38,7 @@ interface SlowPeriod extends Trouble, Slowdown {
 
 export interface Verdict {
   readonly slow?: SlowPeriod | undefined;
-  readonly failing?: (Trouble & { readonly share: number }) | undefined;
+  readonly failing?: (Trouble & { readonly share: number; readonly target?: string | undefined }) | undefined;
   /** Rollbacks rose, and the log that could tell them from errors is unreadable. */
   readonly doubtful?: { readonly share: number; readonly calmShare: number } | undefined;
   readonly refusedLogins?: Refusals | undefined;
@@ -243,6 +244,7 @@ function judgeFailures({ steps, calm, logged, markers, isOneShot, before }: Situ
     sinceMs: open?.sinceMs ?? period.startMs,
     isSevere: (share >= plainShare && isUsualWorkLost) || open?.isSevere === true,
     cause: nameError(error, markers, open?.cause ?? null),
+    target: open?.target ?? (calm === null ? undefined : findStoppedTarget(period, calm)),
   };
 }
 

@@ -98,9 +98,7 @@ export function leaveUnanswered(cluster: Cluster, problem: Message, reasons: rea
 }
 
 export function describeFinding(facts: ReadinessFacts, finding: Finding, part: "title" | "remedy" = "title"): Message {
-  const message = getFindingMessage(finding, (code) => facts.hasMessage(code), part);
-  const isSymptom = part === "remedy" && !facts.hasMessage(message.code);
-  return isSymptom ? createMessage("investigate/label.no-cause") : message;
+  return getFindingMessage(finding, (code) => facts.hasMessage(code), part);
 }
 
 /** Returns true if the cluster has a leader that only an operator, or Evenkeel, would replace. */

@@ -29,8 +29,8 @@ export function judgeLogins(signs: LoginSigns): AccessProblem | null {
   const hasTrafficLeft = loss.hasCollapsed && (now.accounts ?? []).length === 0;
   // Replicas that are refused raise the counter too, so only an account that has gone is a victim then.
   const haveClientsLeft = loss.lostAccounts.length > 0 || (hasTrafficLeft && !signs.isReplicationBroken);
-  if (refusals === null)
-    return hasCountRisen && haveClientsLeft ? describeLogins(loss.lostAccounts, "unknown", signs) : null;
+  // An account that has gone may have finished its work, so it is named only if its refusal was seen.
+  if (refusals === null) return hasCountRisen && haveClientsLeft ? describeLogins([], "unknown", signs) : null;
   const shutOut = groupBy(refusals, ({ account }) => account).filter((group) => isShutOut(group, signs));
   // An expired password is logged as a wrong one too.
   const reason = (shutOut[0]?.find((one) => one.reason === "expired") ?? shutOut[0]?.at(-1))?.reason;

@@ -1,6 +1,7 @@
 import { Fragment, type ReactElement, type ReactNode } from "react";
 import { getDiagnosis, isProved, listCauseRepairs } from "../../../../contract/logic/diagnoses";
 import {
+  isThingsToCheck,
   getFindingCause,
   getFindingMessage,
   listConsequentFindingsChronologically,
@@ -75,10 +76,14 @@ function Advice({ finding, all }: FindingProps): ReactElement {
   const commands = causes
     .flatMap((one) => one.commands)
     .map(({ node, text }, at) => <pre key={at}>{translate("investigate/on-host", { node, command: text })}</pre>);
+  const isUnrepaired = repairs.length === 0 && isThingsToCheck(getFindingMessage(finding, has, "remedy"));
   const rows: readonly (readonly [string, readonly ReactNode[]])[] = [
     ["report/impact", listText("meaning")],
     ["investigate/label.cause", reasons],
-    ["investigate/label.repair", [...(repairs.length > 0 ? repairs : listText("remedy")), ...commands]],
+    [
+      isUnrepaired ? "investigate/label.next" : "investigate/label.repair",
+      [...(repairs.length > 0 ? repairs : listText("remedy")), ...commands],
+    ],
   ];
   return (
     <dl className="advice">

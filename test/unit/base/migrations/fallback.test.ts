@@ -48,7 +48,7 @@ describe("after a fallback to older data", () => {
     ["the state is missing", allowInCopy, remove("state.sqlite")],
   ])("a withdrawn permission stays withdrawn when %s", async (_name, allow, spoil) => {
     const fixture = openFixture(2);
-    allow(fixture);
+    await Promise.resolve(allow(fixture));
     spoil(fixture);
     const first = await fixture.evenkeel("automatic", "orders");
     expect(first.out).toContain("fail-over\toff");

@@ -86,8 +86,8 @@ describe.each(releases)("data written by format %s", (format) => {
     const whole = JSON.parse(await exportReport(openFixture(format), "--format", "json"));
     const keys = new Set(listKeys(whole));
     const rename = (key) => key.replace(".stillSafe", ".preconditions").replace(".achieved", ".postconditions");
-    // The keys under `traits` are message codes, which the manual does not show.
-    const promised = released.reportKeys.filter((key) => !key.includes(".traits."));
+    // The manual has never shown `fearedMs`, or the keys under `traits`, which are message codes.
+    const promised = released.reportKeys.filter((key) => !key.includes(".traits.") && !key.endsWith(".fearedMs"));
     expect(promised.filter((key) => !keys.has(rename(key)))).toEqual([]);
     expect(whole.report.schema).toBe("evenkeel-report/2");
     expect(whole.sha256).toBe(createHash("sha256").update(JSON.stringify(whole.report)).digest("hex"));

@@ -3,8 +3,13 @@ import { describe, expect, it } from "vitest";
 import { openFixture, readReleased, releases } from "./fixture";
 import { listTypedKeys } from "./json-keys";
 
-/** 0.2.0 gave a share of 0 for an outage, whose refused requests no server counts. The key could always be null. */
-const corrections = { ".incident.activity.period.failedRatio number": ".incident.activity.period.failedRatio" };
+/** These keys could always be null. */
+const corrections = {
+  // 0.2.0 gave a share of 0 for an outage, whose refused requests no server counts.
+  ".incident.activity.period.failedRatio number": ".incident.activity.period.failedRatio",
+  // 0.3.0 showed a standby. The failed leader had no calm time in this fixture.
+  ".incident.activity.lists[].rows[].values[].calm number": ".incident.activity.lists[].rows[].values[].calm",
+};
 
 /** The changelog gives the upgrade step for each of these. */
 const removedCommandPattern = /^(?:load|doctor|dismiss|readiness accept)\b/;

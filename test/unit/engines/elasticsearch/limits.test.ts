@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { elasticsearch } from "../../../../main/engines/elasticsearch";
-import { unindexedWrites } from "../../../../main/engines/elasticsearch/activity";
 import { checkUnindexedWrites } from "../../../../main/engines/elasticsearch/diagnostics";
 import { createMappedFieldsProbe } from "../../../../main/engines/elasticsearch/readings/mapped-fields";
 import { replayCase } from "../../../../tools/record/case";
@@ -45,7 +44,7 @@ it.each([
   const properties = Object.fromEntries(Array.from({ length: count }, (_, at) => [`user_${at}`, { type: "long" }]));
   const { value } = await read({ audit: { mapping: { properties } } });
   const { causes } = await checkUnindexedWrites({
-    finding: { facts: { member: "es1", error: unindexedWrites } },
+    finding: { facts: { member: "es1", error: "assess/error.unnamed" } },
     snapshot: elasticsearch.open((engine) => engine.snapshot(replayCase(engine, "healthy"))),
     read: () => Promise.resolve({ kind: "value", value }),
   });

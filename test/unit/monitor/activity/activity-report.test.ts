@@ -159,7 +159,11 @@ describe("a period compared with the calm before it", () => {
 });
 
 describe("an incident's copy", () => {
-  const incident = { incidentId: "20260412-140500-9f3a", ...between(5, 8), parts: [{ cluster: { clusterId: "c" }, outage: { severity: "slow" } }] };
+  const incident = {
+    incidentId: "20260412-140500-9f3a",
+    ...between(5, 8),
+    parts: [{ cluster: { clusterId: "c" }, outage: { severity: "slow" } }],
+  };
 
   it("outlives the record, and goes with its cluster", async () => {
     const { deps } = record({ p1: buildMinutes("ccccmssmcc") }, 60);
@@ -192,6 +196,7 @@ describe("an incident's copy", () => {
       "milestones",
       "tasks",
       "losses",
+      "service",
       "causes",
       "changes",
       "timeline",

@@ -40,10 +40,10 @@ describe("a total", () => {
     ]);
   });
 
-  it("says why its parts are not known, and that it has none only if nothing else is said", () => {
+  it("says why its parts are not known, and nothing if it has none", () => {
     const empty = divideTotal({ code: "parts/transactions", facts: { member: "db1" } }, "duration", []);
     const unread = { title, reason: { code: "parts/no-ss", facts: {} } };
-    expect(print({ ...finding, parts: [empty] })).toEqual(["Oldest transactions on db1: None at the moment."]);
+    expect(print({ ...finding, parts: [empty] })).toEqual([]);
     expect(print({ ...finding, parts: [empty], diagnosis: { parts: [unread] } })).toEqual([
       "Connections to db1 by client: Not known. The host lacks the program ss, from iproute2.",
     ]);

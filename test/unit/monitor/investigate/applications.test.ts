@@ -158,7 +158,7 @@ it.each([
   },
 );
 
-it.each(["postgresql", "patroni"])("a recovery conflict on %s is an error that can become usual", (id) => {
+it.each(["postgresql", "patroni"])("a recovery conflict on %s is a failed request", (id) => {
   const line = "1970-01-01 00:00:00.000 UTC [7] app@shop ERROR:  canceling statement due to conflict with recovery\n";
-  expect(groupLogEntries(parseLog(findEngine(id), "m", line))).toMatchObject([{ kind: "error", failsRequests: false }]);
+  expect(groupLogEntries(parseLog(findEngine(id), "m", line))).toMatchObject([{ kind: "error", failsRequests: true }]);
 });

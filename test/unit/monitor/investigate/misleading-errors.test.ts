@@ -52,7 +52,10 @@ it("tells a subscription's duplicate key from a client's", () => {
     code: "postgresql/cause.subscription-conflict",
     facts: { table: "public.o" },
   });
-  expect(explain(error)).toBeNull();
+  expect(explain(error)).toMatchObject({
+    message: { code: "postgresql/cause.key-exists", facts: { constraint: "o_pkey" } },
+    repair: { code: "investigate/things-to-check" },
+  });
 });
 
 it.each([

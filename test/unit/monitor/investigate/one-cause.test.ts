@@ -113,10 +113,10 @@ describe("the repair of a problem", () => {
     expect(getDiagnosis(stopped, [stopped, lack]).causes).toEqual(stopped.diagnosis.causes);
   });
 
-  it("is absent for a symptom without a cause", () => {
-    expect(show(lagging, { ...empty, ruledOut: [{ code: "investigate/process-runs", facts: {} }] }).repairs).toEqual(
-      [],
-    );
+  it("gives way to things to check for a symptom without a cause", () => {
+    expect(show(lagging, { ...empty, ruledOut: [{ code: "investigate/process-runs", facts: {} }] }).repairs).toEqual([
+      expect.stringMatching(/^Things to check: .*iostat/),
+    ]);
   });
 
   it.each([

@@ -345,10 +345,12 @@ describe("slow requests", () => {
     const listAdvice = async (commands) => {
       const server = await afterCalm({ commands: { get: [100, 0.5], search: [2, 5] } }, { isSerial: true });
       const [finding] = await server.run(60, { commands: { get: [100, 0.5], ...commands } });
-      return listRepairs(finding, null, (code) => code in commonMessages.en).map(({ facts }) => facts.advice);
+      return listRepairs(finding, null, (code) => code in commonMessages.en).map(
+        ({ facts }) => facts.checks ?? facts.advice,
+      );
     };
     expect(await listAdvice({ keys: [1, 800] })).toEqual(["assess/cause.operation.remedy"]);
-    expect(await listAdvice({ search: [2, 400] })).toEqual([]);
+    expect(await listAdvice({ search: [2, 400] })).toEqual(["assess/RequestsSlow.check"]);
   });
 
   it("are not blamed on their repair", async () => {

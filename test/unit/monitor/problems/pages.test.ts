@@ -14,6 +14,7 @@ import { getCaseEngine } from "../../../../tools/gallery/recorded-fleet";
 import { openWindows, readState, startFakeWatch, startMs } from "../../../support/fake-watch";
 import { listClusterOutages } from "../../../../contract/logic/history/outages";
 import { summarizePeriod } from "../../../../contract/logic/history/period";
+import { catalogues } from "../../../../main/catalogue";
 
 const beganMs = 1_000_000;
 
@@ -412,4 +413,23 @@ it("filters a server's words in an alert, and leaves the remedy whole", () => {
   const [page] = send([stopped], { translator: createAlertTranslator(catalogue, "en") });
   expect(page.remedy).toContain("password=[removed]");
   expect(page.remedy).toContain(remedy);
+});
+
+describe("a weakness that keeps the servers from taking over", () => {
+  const translator = createAlertTranslator(catalogues.en, "en");
+  const listTexts = (assessment, known) => send([assessment], { translator, ...known }).map(({ remedy }) => remedy);
+
+  it("is the cause of a probable outage, and lends it its repair", () => {
+    const texts = listTexts(see("redis-sentinel/master-unseen", 40), { leaders: ["s1:6379"] });
+    expect(texts).toEqual([expect.stringMatching(/No other server takes over.*quorum.*Start the stopped sentinels/s)]);
+  });
+
+  it("is named if it was a mere warning before the leader failed", () => {
+    const outage = see("patroni/no-leader", 40);
+    const paused = see("patroni/paused", 0).findings.find(({ code }) => code === "patroni/Paused");
+    const others = outage.findings.filter(({ code }) => code !== paused.code);
+    const findings = [...others, { ...paused, firstSeenAt: beganMs - 3_600_000 }];
+    expect(listTexts({ ...outage, findings })[0]).toMatch(/Patroni is paused.*Resume Patroni/s);
+    expect(listTexts({ ...outage, findings: others })[0]).not.toContain("No other server takes over");
+  });
 });

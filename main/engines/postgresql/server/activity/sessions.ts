@@ -28,12 +28,15 @@ const namesTableSql = `left(query, 2048) ~* '[[:<:]](into|from|update)[[:space:]
 const maxStatements = 30;
 const maxRows = 100;
 
+const maxChainLength = 5;
+
 /**
  * An idle session still shows when its last statement began and ended, which gives each client's own latency. Blockers
  * are looked up only for the oldest waiter of the largest groups, because pg_blocking_pids briefly locks the lock manager.
+ * The blocker is the head of the chain, since those in between only wait too.
  */
 export function buildSessionsSql(readsShapes: boolean): string {
-  return `WITH sessions AS (
+  return `WITH RECURSIVE sessions AS (
  SELECT pid, usename, usesysid, ${clientNameSql} AS client, state = 'active' AS is_active,
   wait_event_type, wait_event, state_change, CASE WHEN state = 'active' THEN left(query, 2048) END AS query,
   greatest(0, 1000 * date_part('epoch', CASE WHEN state = 'active' THEN now() ELSE state_change END - query_start)) AS ms,
@@ -46,11 +49,14 @@ export function buildSessionsSql(readsShapes: boolean): string {
   query ~* '^[[:space:]]*(insert|copy [^(].* from stdin)' AS is_insert, ${readsShapes ? "min(query)" : "NULL::text"} AS query,
   count(*) AS sessions, max(ms) AS ms, sum(ms) AS sum_ms, (array_agg(pid ORDER BY ms DESC))[1] AS oldest, row_number() OVER (ORDER BY count(*) DESC) AS rank
  FROM sessions WHERE is_active GROUP BY 1, 2, 3, 4${readsShapes ? ", regexp_replace(query, '''[^'']*''?|[0-9]+', '', 'g')" : ""}
+), chain (rank, link, depth) AS (
+ (SELECT rank, oldest, 0 FROM statements WHERE wait LIKE 'Lock:%' ORDER BY rank LIMIT 5)
+ UNION ALL
+ SELECT rank, (SELECT pid FROM sessions WHERE pid = ANY (blockers) ORDER BY wait_event_type IS NOT DISTINCT FROM 'Lock' LIMIT 1), depth + 1
+ FROM chain, pg_blocking_pids(link) AS blockers WHERE link IS NOT NULL AND depth < ${maxChainLength}
 ), blocked AS (
- SELECT rank, pg_blocking_pids(oldest) AS blockers FROM statements WHERE wait LIKE 'Lock:%' ORDER BY rank LIMIT 5)
-(SELECT client, wait, is_long, is_insert, CASE WHEN rank <= ${maxStatements} THEN query END AS query,
- (SELECT s.client FROM sessions s WHERE blockers IS NOT NULL AND pid = ANY (blockers)
-  ORDER BY wait_event_type IS NOT DISTINCT FROM 'Lock' LIMIT 1) AS blocked_by,
+ SELECT DISTINCT ON (rank) rank, client AS blocked_by FROM chain JOIN sessions ON pid = link WHERE depth > 0 ORDER BY rank, depth DESC)
+(SELECT client, wait, is_long, is_insert, CASE WHEN rank <= ${maxStatements} THEN query END AS query, blocked_by,
  sum(sessions) AS sessions, round(max(ms)::numeric, 3) AS ms, NULL::name AS account, NULL::bool AS may_cancel, NULL::bigint AS aborted,
  round((sum(sum_ms) / sum(sessions))::numeric, 3) AS mean_ms, NULL::bigint AS just_finished
  FROM statements LEFT JOIN blocked USING (rank) GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY 7 DESC LIMIT ${maxRows})

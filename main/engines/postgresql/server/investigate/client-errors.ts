@@ -1,5 +1,5 @@
 // The errors of clients whose log entry states or points to their cause.
-import type { MessageCode } from "../../../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../../../contract/i18n/message";
 import type { LoginRefusal } from "../../../../../contract/model/client-access";
 import type { FindingTable } from "../../../api/findings";
 import type { Check } from "../../../api/investigation";
@@ -48,6 +48,13 @@ export function listClientErrorSigns(engine: PostgresqlEngineId): readonly LogSi
       pattern: applyContextPattern,
       within: /violates unique constraint/,
     },
+    {
+      code: `${engine}/cause.key-exists`,
+      pattern: /violates unique constraint "(?<constraint>[^"]{1,200})"/,
+      describe: () => ({
+        repair: createMessage("investigate/things-to-check", { checks: `${engine}/cause.key-exists.check` }),
+      }),
+    },
     { code: `${engine}/cause.rows-vacuumed`, pattern, within: /row versions that must be removed/ },
     { code: `${engine}/cause.replay-waits`, pattern, within: /(?:relation lock|buffer pin) for too long/ },
   ];
@@ -56,10 +63,12 @@ export function listClientErrorSigns(engine: PostgresqlEngineId): readonly LogSi
 export function declareClientErrorChecks<S>(topology: PostgresTopology<S>): FindingTable<S> {
   const signs = listClientErrorSigns(topology.engine);
   const checkHolders = checkConnectionHolders(topology);
-  const checkRefusals: Check<S> = (inquiry) =>
-    inquiry.finding.facts["pattern"] === `${topology.engine}/log.too-many-clients`
-      ? checkHolders(inquiry)
-      : Promise.resolve({});
+  // After the error's last line, those who hold the connections are its victims.
+  const checkRefusals: Check<S> = (inquiry) => {
+    const { facts, felt } = inquiry.finding;
+    const isRefusing = facts["pattern"] === `${topology.engine}/log.too-many-clients` && felt?.untilMs == null;
+    return isRefusing ? checkHolders(inquiry) : Promise.resolve({});
+  };
   return {
     "assess/RequestsFailing": { checks: [checkClientErrors(signs)] },
     "logs/NewError": { checks: [checkRefusals, checkNewLogErrors(signs)] },

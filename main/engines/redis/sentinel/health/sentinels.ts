@@ -137,8 +137,8 @@ function createPerSentinelRule(
 }
 
 /**
- * Reports a sentinel that cannot reach enough peers to fail over. This is critical only if no other sentinel has enough
- * votes either.
+ * Reports a sentinel that cannot reach enough peers to fail over. This is critical only if all sentinels were read, and no
+ * other has enough votes either.
  */
 export const noQuorumRule: SentinelRule = {
   code: "redis-sentinel/NoQuorum",
@@ -159,8 +159,8 @@ export const noQuorumRule: SentinelRule = {
             ...buildQuorumRemedy(snapshot, one, usableCount),
           },
           evidence: [one.quorum.evidence.id],
-          ...(otherSentinelHasQuorum && { level: "degraded" }),
-          ...(isQuorumUnknown(snapshot) && {
+          ...((otherSentinelHasQuorum || unreachable.length > 0) && { level: "degraded" }),
+          ...(mayUnreadHaveQuorum(snapshot) && {
             unconfirmedReason: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
           }),
         },
@@ -168,6 +168,15 @@ export const noQuorumRule: SentinelRule = {
     });
   },
 };
+
+/** A failover needs the votes of a majority, and a sentinel that is stopped or reaches no other gives none. */
+function mayUnreadHaveQuorum(snapshot: SentinelSnapshot): boolean {
+  const voters = snapshot.sentinels.filter(
+    (one) => isServerStateUnknown(one) || (one.quorum.kind === "value" && one.quorum.value.usableCount > 1),
+  );
+  const unmonitoredCount = Math.max(0, (countKnownSentinels(snapshot) ?? 0) - snapshot.sentinels.length);
+  return isQuorumUnknown(snapshot) && 2 * voters.length + unmonitoredCount > snapshot.sentinels.length;
+}
 
 /**
  * Chooses the advice for a missing quorum. The usual advice is to start the stopped sentinels. If there are at least
