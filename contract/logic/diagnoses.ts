@@ -126,9 +126,10 @@ export function quoteCause(cause: Cause): Message {
   return createMessage(`investigate/quoted-${getCauseLabel([cause])}`, { ...facts, quotedCause: code });
 }
 
-/** Two checks of the same directory rarely measure the same sizes. */
+/** Two checks of the same directory or server rarely measure the same sizes. */
 function omitSizes({ code, facts }: Message): Message {
-  const { freeBytes: _freeBytes, usedBytes: _usedBytes, bytes: _bytes, ...rest } = facts;
+  const { freeBytes: _freeBytes, usedBytes: _usedBytes, bytes: _bytes, ...others } = facts;
+  const { count: _count, total: _total, idle: _idle, ...rest } = others;
   return { code, facts: rest };
 }
 

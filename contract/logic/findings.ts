@@ -67,7 +67,10 @@ export function getProblemLevel(root: Finding, findings: readonly Finding[]): He
 
 /** Lists the confirmed symptoms that say something beyond their cause, such as the same fault on a second server. */
 export function listCompanions(root: Finding, findings: readonly Finding[]): readonly Finding[] {
-  return listFindingsCausedBy(root, findings).filter((one) => one.explainedBy === null && one.level !== "unknown");
+  const namesWeakness = root.diagnosis?.causes.some(({ isWeakness }) => isWeakness) === true;
+  return listFindingsCausedBy(root, findings)
+    .filter((one) => one.explainedBy === null && one.level !== "unknown")
+    .filter((one) => !namesWeakness || !hasFindingTrait(one, "blocks-takeover"));
 }
 
 /**

@@ -1,7 +1,7 @@
 // Decides when a fault has stopped a cluster's usual work. A finding says that there is a fault, and the counters say for
 // how long clients felt it. Work that stops without a fault has ended of its own accord.
 import { leadsTo } from "../../../contract/logic/consequences";
-import { isProbablyDown } from "../../../contract/logic/findings";
+import { isFindingSeenOnlyOnce, isProbablyDown } from "../../../contract/logic/findings";
 import { refusesClients } from "../../../contract/logic/service";
 import { hasFindingTrait } from "../../../contract/logic/traits";
 import type { FeltTime, Finding } from "../../../contract/model/health";
@@ -76,8 +76,8 @@ const maxStallShare = 0.5;
 const noticeMs = { fault: 12_000, plannedWork: 5_000 };
 /** Other faults need up to this long to be reported, and a finding that is older than the second did not stop the work. */
 const reportMs = { after: 120_000, before: 60_000 };
-/** Clients that retry come back within this time after the fault. */
-const retryMs = 30_000;
+/** Clients that come back within this time after the fault were shut out until then. Others have given up. */
+const retryMs = 120_000;
 
 export function noteWork(before: WorkMemory, poll: WorkPoll): WorkMemory {
   const outages = poll.findings.filter(isOutage);
@@ -110,7 +110,7 @@ function noteServed(memory: WorkMemory, work: RatedWork, { leaders }: WorkPoll):
   const usual = [...memory.usual, work].slice(-usualSampleCount);
   const ended = gap?.explainedAtMs == null || last === null ? memory.ended : closeGap(gap, dateEnd(last, work));
   // The first reading of a new leader includes what it applied as a replica, so it does not show that clients have moved.
-  const hasLed = leaders.every((one) => memory.lastLeaders.includes(one));
+  const hasLed = findSuccessor(memory.lastLeaders, leaders) === undefined;
   return { ...memory, usual, leaders: hasLed ? leaders : memory.leaders, gap: null, ended };
 }
 
@@ -119,7 +119,7 @@ function noteLost(memory: WorkMemory, work: RatedWork, poll: WorkPoll): WorkMemo
   const recent = memory.outage !== null && memory.outage.atMs >= gap.fromMs - noticeMs.fault ? memory.outage : null;
   const faults = poll.findings.filter((one) => accountsFor(one, gap));
   const followsOutage = memory.gap === null && recent?.findings.some((one) => accountsFor(one, gap)) === true;
-  const member = poll.leaders.find((one) => !memory.leaders.includes(one));
+  const member = findSuccessor(memory.leaders, poll.leaders);
   const isExplained = gap.explainedAtMs !== null || faults.length > 0 || followsOutage;
 
   if (member !== undefined && (isExplained || work.fromMs - gap.fromMs <= noticeMs.plannedWork)) {
@@ -134,9 +134,15 @@ function noteLost(memory: WorkMemory, work: RatedWork, poll: WorkPoll): WorkMemo
   return isOver ? forgetWork(next, explainedAtMs ?? work.untilMs) : next;
 }
 
+/** A successor may lead beside the old leader for a while, as after a manual failover of Sentinel. */
+function findSuccessor(before: readonly string[], now: readonly string[]): string | undefined {
+  const hasOneLeft = before.some((one) => !now.includes(one));
+  return now.find((one) => !before.includes(one)) ?? (hasOneLeft ? now[0] : undefined);
+}
+
 function accountsFor(finding: Finding, gap: Gap): boolean {
   if (finding.code === clientsNotMovedCode || !refusesClients(finding)) return false;
-  if (finding.level === "unknown" && !isProbablyDown(finding)) return false;
+  if (finding.level === "unknown" && !isProbablyDown(finding) && !isFindingSeenOnlyOnce(finding)) return false;
   const delayMs = finding.firstSeenAt - gap.fromMs;
   if (!isOutage(finding) && delayMs < -reportMs.before && gap.explainedAtMs === null) return false;
   if (gap.explainedAtMs !== null) return true;

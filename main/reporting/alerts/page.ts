@@ -9,6 +9,7 @@ import {
   selectBestCauses,
 } from "../../../contract/logic/diagnoses";
 import {
+  isProbablyDown,
   failsToStart,
   findRejectedLogin,
   getDismissalCode,
@@ -126,7 +127,7 @@ function listExitErrors(problem: DueProblem): readonly string[] {
 
 /** A cause is repaired first, or the server would fail again. The finding's own remedy is for a page without a command. */
 function describeWayOut(
-  { root, headline }: DueProblem,
+  { root, headline, absentMembers }: DueProblem,
   causes: readonly Cause[],
   assessment: Assessment,
   has: AlertTranslator["has"],
@@ -150,5 +151,19 @@ function describeWayOut(
   // The refusal of a login names its own repair. That of the suspected outage would not fit.
   const isLoginRejected = headline.mayBeCritical === true && findRejectedLogin(assessment.findings) !== undefined;
   const advice = repairs.length > 0 || isLoginRejected || !has(remedy.code) ? repairs : [remedy];
-  return [...advice, pointToStatus(assessment.name)];
+  return [...advice, ...(adviseStart(headline, absentMembers, assessment) ?? [pointToStatus(assessment.name)])];
+}
+
+/** While no failover is possible, a server that was stopped earlier may be the vote or the successor that is missing. */
+function adviseStart(
+  outage: Finding,
+  absentMembers: readonly string[],
+  assessment: Assessment,
+): readonly Message[] | null {
+  const stopped = assessment.findings.find(
+    (one) =>
+      one.kind === "stopped" && one.firstSeenAt < outage.firstSeenAt && absentMembers.includes(findMember(one) ?? ""),
+  );
+  const start = stopped && isProbablyDown(outage) ? describeRecovery(stopped, assessment) : null;
+  return stopped && start ? [createMessage("problem/start-too", { member: findMember(stopped) ?? "" }), start] : null;
 }

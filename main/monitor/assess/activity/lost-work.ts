@@ -90,7 +90,11 @@ export function mayUsualWorkFail(span: ActivitySpan, calm: Calm): boolean {
 /** Names the index, topic or table that had the most work in calm and has none now. */
 export function findStoppedTarget(span: ActivitySpan, { total }: Calm): string | undefined {
   const now = measureTargets(span);
-  const stopped = [...measureTargets(total)].filter(([name, usual]) => hasStopped(now.get(name) ?? 0, usual));
+  // Tables are read seldom, and a span keeps only its heaviest rows by name. Only otherwise does a missing row mean no work.
+  const isComplete = span.operations.every(({ name }) => name !== null) && total.tables.length === 0;
+  const stopped = [...measureTargets(total)].filter(([name, usual]) =>
+    hasStopped(now.get(name) ?? (isComplete ? 0 : usual), usual),
+  );
   return rankBy(stopped, ([, usual]) => usual)[0]?.[0];
 }
 

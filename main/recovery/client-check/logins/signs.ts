@@ -63,6 +63,8 @@ export function followLogins(readLog: () => Promise<LogExcerpt>): (poll: LoginPo
       pauseMs = Math.min(2 * pauseMs, logPausesMs.most);
     }
     const recent = logged?.filter(({ atMs }) => now.atMs - atMs < recentMs) ?? [];
+    const all = access.refusedCount === undefined ? (logged ?? []).map(({ atMs }) => ({ atMs, count: 1 })) : counted;
+    const isBurst = loss.isServing && !isReported && isSingleBurst(all, now.atMs);
     return {
       now,
       loss,
@@ -70,11 +72,7 @@ export function followLogins(readLog: () => Promise<LogExcerpt>): (poll: LoginPo
       isReplicationBroken: poll.isReplicationBroken,
       // Depending on its settings, a server counts refusals that it does not name.
       refusals: recent.length === 0 ? null : recent,
-      hasCountRisen: hasRisen(
-        access.refusedCount === undefined ? (logged ?? []).map(({ atMs }) => ({ atMs, count: 1 })) : counted,
-        now.atMs,
-        isReported,
-      ),
+      hasCountRisen: !isBurst && hasRisen(all, now.atMs, isReported),
     };
   };
 }
@@ -88,6 +86,11 @@ function parseRefusals(
     const refusal = parse(text);
     return refusal === null || refusal.account === testLoginUser || at === null ? [] : [{ ...refusal, atMs: at }];
   });
+}
+
+/** A server that has stalled counts the logins that gave up all at once, when it serves again. A refused client keeps trying. */
+function isSingleBurst(refusals: readonly CountedRefusals[], nowMs: number): boolean {
+  return refusals.filter(({ atMs }) => nowMs - atMs < 1.5 * recentMs).length < 2;
 }
 
 /**

@@ -29,7 +29,7 @@ function watch(calm = () => ({})) {
       };
       nowMs += pollMs;
       const servers = ["a", "b"].map((member) => ({ server: { member, access: {}, counters: {} }, span, verdict }));
-      result = follower.note({ servers, leaders: leader === null ? [] : [leader], previous, nowMs });
+      result = follower.note({ servers, leaders: leader?.split(" ") ?? [], previous, nowMs });
       for (const one of findings) firstSeen.set(one, firstSeen.get(one) ?? nowMs);
       const dated = findings.map((one) => ({ ...one, firstSeenAt: firstSeen.get(one) }));
       previous = { findings: dated, setAside: [], takenAt: nowMs, staleAfterMs: 25_000 };
@@ -73,6 +73,13 @@ describe("work that a fault has stopped", () => {
     const doubt = find("db/NoPrimary", "unknown", { mayBeCritical: true });
     poll({ leader: null, findings: [doubt] }, 7);
     expect(listSeconds(poll({ requests: 20 * share, polls: 8 }))).toEqual(expected);
+  });
+
+  it("lasts until the clients return, if they do so within two minutes of the fault", () => {
+    const { poll } = watch();
+    poll({ requests: 0, findings: [full] }, 2);
+    poll({ requests: 0 }, 18);
+    expect(listSeconds(poll())).toEqual([[60, 160]]);
   });
 
   it("ends with the fault if the clients have given up", () => {
@@ -135,6 +142,12 @@ describe("after a failover", () => {
   it("what the new leader applied as a replica is not taken for the clients' arrival", () => {
     const { poll } = watch();
     poll({ leader: "b", requests: 8 });
+    expect(listCodes(poll({ leader: "b", requests: 0 }, 10).findings)).toEqual(["access/ClientsNotMoved"]);
+  });
+
+  it("clients are missed on a successor that has led beside the old leader", () => {
+    const { poll } = watch();
+    poll({ leader: "a b", requests: 10 }, 3);
     expect(listCodes(poll({ leader: "b", requests: 0 }, 10).findings)).toEqual(["access/ClientsNotMoved"]);
   });
 

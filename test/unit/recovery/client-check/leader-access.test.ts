@@ -57,7 +57,15 @@ describe.each([false, true])("refused logins (only counted: %s)", (isCounted) =>
   it("are a partial outage while another application works", async () => {
     const { poll } = watchLeader({ isCounted });
     await poll(6, { rate: 90, accounts: ["shop", "mail"] });
-    expect(await poll(9, busy, { refusal: wrongPassword("mail") })).toEqual(["critical some-clients-refused now"]);
+    await poll(1, busy, { refusal: wrongPassword("mail") });
+    expect(await poll(8, busy, { refusal: wrongPassword("mail") })).toEqual(["critical some-clients-refused now"]);
+  });
+
+  it.runIf(isCounted)("are not blamed for a job that has ended, if they are a single burst", async () => {
+    const { poll } = watchLeader({ isCounted });
+    await poll(6, { rate: 90, accounts: ["shop", "mail"] });
+    expect(await poll(1, busy, { refusal: wrongPassword("shop") })).toEqual([null]);
+    expect(await poll(9, busy)).toEqual([null]);
   });
 
   it("are noticed for an application that is never sampled", async () => {
