@@ -4,14 +4,11 @@ import { expect, test } from "@playwright/test";
 import { findPageContent } from "../../tools/demo/navigation";
 import { saveScreenshot } from "./launch";
 import { tabTo } from "./keyboard";
-import { countWords, findServers } from "./reading";
+import { findServers } from "./reading";
 import { addDemoCluster, setUpAppFixture } from "./world";
 
 const patient = { timeout: 90_000 };
 const world = setUpAppFixture();
-
-/** The maximum number of words that an operator has to read before a failover. */
-const maxWords = 175;
 
 test("an on-call operator sees the problem, its start time and the suggested action without a click", async () => {
   const { app, page, lab } = world();
@@ -37,7 +34,7 @@ test("an on-call operator sees the problem, its start time and the suggested act
   await saveScreenshot(page, "30-woken");
 });
 
-test("a failover from the cluster page takes two button presses by keyboard, no scrolling and little reading", async () => {
+test("a failover from the cluster page shows every command, and is approved in a few keys", async () => {
   const { page, lab } = world();
   await tabTo(page, page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
   await page.keyboard.press("Enter");
@@ -47,13 +44,13 @@ test("a failover from the cluster page takes two button presses by keyboard, no 
   const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });
   for (const needed of [page.getByLabel("Confirmation"), run, page.getByText("Data at risk")])
     await expect(needed).toBeInViewport({ ratio: 1 });
-  expect(countWords(await findPageContent(page).innerText())).toBeLessThanOrEqual(maxWords);
+  await expect(page.locator(".step-command").filter({ hasText: "pg_ctl promote" })).toBeVisible();
   await saveScreenshot(page, "31-plan");
-  await tabTo(page, page.getByLabel("Confirmation"));
+  await expect(page.getByLabel("Confirmation")).toBeFocused();
+  await page.keyboard.press("Control+Enter");
   await page.keyboard.type("demo");
-  await tabTo(page, run);
-  // Enter never runs a plan, because users press it out of habit.
-  await page.keyboard.press("Space");
+  await expect(page.getByText("Ctrl+Enter approves")).toBeVisible();
+  await page.keyboard.press("Control+Enter");
   await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
   expect((await lab.primary())?.name).toBe("keel-2");
 });
@@ -121,7 +118,6 @@ test("the app can be navigated with keyboard shortcuts and menus", async () => {
     }, wanted);
   const shown = page.getByRole("tab", { selected: true });
   await page.getByRole("tab", { name: "Logs" }).click();
-  await page.getByText("Lines", { exact: true }).click();
   await expect(page.getByRole("log")).toBeVisible(patient);
   await page.keyboard.press("/");
   await expect(page.getByLabel("Filter by text")).toBeFocused();

@@ -12,7 +12,6 @@ import { checkAllAppearances } from "./appearance";
 import { connectToRedis, startCountingClient, type CountingClient } from "./counting-client";
 import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
 import { declineStartCheck } from "./start-check";
-import { countWords } from "./reading";
 
 const patient = { timeout: 90_000 };
 const lacksPdfReader = spawnSync("pdftotext", ["-v"]).error === undefined ? null : "pdftotext is not installed";
@@ -90,8 +89,6 @@ async function addCluster(page: Page, host: string): Promise<void> {
   await expect.poll(async () => (await countPolls()) ?? 0, patient).toBeGreaterThan(1);
 }
 
-/** What an operator reads from the alarm to the healthy cluster, on a laptop's screen. A repeated line counts each time. */
-const maxWords = 400;
 const laptop = { width: 1366, height: 768 };
 
 /** Approves the plan that a recommended button has opened. A refusal shows no plan, and so fails the test. */
@@ -177,12 +174,11 @@ async function followButtons(
   const showsAllAppearances = subject.recipe === "postgresql" && losesWrites;
   const takePicture = (step: string) =>
     (showsAllAppearances ? checkAllAppearances : saveScreenshot)(page, `${name}-${step}`);
-  const screens: string[] = [];
-  const read = async (part = findPageContent(page)) => void screens.push(await part.innerText());
   const reviewPlan = (step: string) => async () => {
-    await read();
-    const hiddenPx = await page.getByRole("main").evaluate((main) => main.scrollHeight - main.clientHeight);
-    expect.soft(hiddenPx, `${step} needs no scrolling`).toBe(0);
+    const steps = page.getByRole("region", { name: "Steps", exact: true });
+    const count = parseInt(await steps.getByRole("heading").innerText());
+    await expect(steps.locator(".step-command")).toHaveCount(count);
+    await expect(page.locator(".approval")).toBeInViewport({ ratio: 1 });
     await takePicture(step);
   };
   await page.setViewportSize(laptop);
@@ -196,7 +192,6 @@ async function followButtons(
   await expect(alarm).toContainText(new RegExp(`cannot write. ${leader} was the (primary|master|source)`));
   await expect(alarm).toContainText("cannot connect to it either");
   await expect(alarm.getByRole("button", { name: /(Force failover to|Promote) / })).toBeVisible(patient);
-  await read(alarm);
   await takePicture("1-health");
   await page.getByRole("navigation").getByText("Fleet", { exact: true }).click();
   const card = page.getByRole("region", { name: "orders" });
@@ -210,7 +205,6 @@ async function followButtons(
   const steps = page.getByRole("region", { name: "Next steps" });
   await expect(steps.getByRole("listitem").nth(0)).toContainText(`Point applications at ${successor}`, patient);
   await expect(steps.getByRole("listitem").nth(1)).toContainText(`Bring the host ${leader} back`);
-  await read();
   await saveScreenshot(page, `${name}-3-checklist`);
   client.pointAt(lab.host(successor).address);
   await steps.getByRole("button", { name: "Mark as done" }).click(patient);
@@ -229,7 +223,6 @@ async function followButtons(
   const isRedis = subject.recipe === "redis-replication";
   const saveTitle = `Save the lost ${isRedis ? "writes" : "commits"} of ${leader}`;
   if (losesWrites) await expect(steps).toContainText(saveTitle, patient);
-  await read(steps);
   const seen = await stopWatching();
   expect
     .soft([...new Set(seen.map(({ titles }) => titles))])
@@ -253,10 +246,6 @@ async function followButtons(
   await expect(page.getByRole("button", { name: "Acknowledge" })).toBeHidden();
   await expect(steps).toContainText("The cluster is healthy", patient);
   await saveScreenshot(page, `${name}-6-healthy`);
-  await read(page.getByRole("region", { name: returnTitle }));
-  const text = screens.join("\n---\n");
-  writeFileSync(`artifacts/screens/${name}.txt`, `${countWords(text)} words\n${text}\n`);
-  expect.soft(countWords(text)).toBeLessThanOrEqual(maxWords);
 
   await client.stop();
   const lostCount = (await listMissing(lab, subject, successor, client)).length;
@@ -360,7 +349,7 @@ test("adding a cluster offers the start check, and automatic failover waits for 
   await expect(dialog.getByRole("button", { name: /^Turn on/ })).toHaveText(["Turn on"]);
   await dialog.getByRole("button", { name: "Cancel" }).click();
 
-  await page.getByRole("button", { name: "Settings for orders" }).click();
+  await page.getByRole("button", { name: "Connection of orders" }).click();
   await page.getByRole("tab", { name: "Rename or remove" }).click();
   const remnant = page.getByRole("listitem").filter({ hasText: "The start check on p2" });
   await expect(remnant).toBeVisible(patient);

@@ -5,8 +5,3 @@ export function findServers(page: Page, role: string): Locator {
   const cards = page.getByRole("region", { name: "Topology" }).locator(".member");
   return cards.filter({ has: page.getByTitle(role, { exact: true }) });
 }
-
-/** Numbers and names count as words. */
-export function countWords(text: string): number {
-  return text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
-}

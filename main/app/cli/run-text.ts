@@ -12,6 +12,7 @@ import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import { isRunUnresolved } from "../../recovery/runner/journal/run-state";
 import { joinSentences, type CommandOutput } from "./context";
 import { isKnownMessageCode, addTranslatedText, measureTerminalWidth } from "./output";
+import { summarizeCommand } from "../../../contract/logic/step-summary";
 
 /** A function that turns a message into text in the CLI's output language. */
 
@@ -91,7 +92,7 @@ function formatPlanStep(translate: MessageFormatter, step: PlanStep, index: numb
   ];
 }
 
-/** `commands` gives everything that will be sent, `titles` one line for each step, and `none` leaves the steps to the run. */
+/** `commands` gives everything that will be sent, `titles` each step with its essential command, and `none` leaves the steps to the run. */
 export type StepDetail = "commands" | "titles" | "none";
 
 /** Formats a plan with its decision first. The warnings come last, so that they stand next to the confirmation. */
@@ -141,7 +142,7 @@ export function formatPlanSteps(translate: MessageFormatter, plan: Plan, detail:
   if (detail === "none") return [];
   const heading = ["", translate(createMessage("cli/plan.steps"))];
   if (detail === "titles")
-    return [...heading, ...plan.steps.map((step, index) => formatStepTitle(translate, step, index))];
+    return [...heading, ...plan.steps.flatMap((step, index) => formatStepSummary(translate, step, index))];
   return [
     ...formatList(translate, "cli/plan.checked", plan.assumptions),
     ...heading,
@@ -150,13 +151,12 @@ export function formatPlanSteps(translate: MessageFormatter, plan: Plan, detail:
   ];
 }
 
-function formatStepTitle(translate: MessageFormatter, step: PlanStep, index: number): string {
-  const title = translate(step.title);
-  const namesHost = title.split(/[^\w.-]+/).includes(step.node);
-  const say = (code: MessageCode): string => translate(createMessage(code, { title, node: step.node }));
-  const number = `  ${index + 1}. `;
-  if (isPermanentStep(step)) return number + say(namesHost ? "cli/plan.permanent-title" : "cli/plan.permanent-step");
-  return number + (namesHost ? title : say("cli/plan.step"));
+function formatStepSummary(translate: MessageFormatter, step: PlanStep, index: number): readonly string[] {
+  const facts = { title: translate(step.title), node: step.node, account: step.runsAs };
+  const title = translate(createMessage(isPermanentStep(step) ? "cli/plan.permanent-step" : "cli/plan.step", facts));
+  const command = summarizeCommand(step);
+  const lines = typeof command === "string" ? indent(command, "     | ") : indent(translate(command), "     ");
+  return [`  ${index + 1}. ${title}`, ...lines];
 }
 
 export function formatStep(

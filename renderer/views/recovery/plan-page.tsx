@@ -1,8 +1,18 @@
 // The one page on which every plan is reviewed and approved: a recovery, a rehearsal, a patch, a restore or a platform's.
 import { Alert, Button, Checkbox, TextInput } from "@mantine/core";
-import { useState, type KeyboardEvent, type ReactElement, type ReactNode } from "react";
+import { getHotkeyHandler } from "@mantine/hooks";
+import {
+  useEffect,
+  useRef,
+  useState,
+  type KeyboardEvent,
+  type ReactElement,
+  type ReactNode,
+  type RefObject,
+} from "react";
 import type { ApprovalDemands } from "../../../contract/logic/approval";
 import { useTranslator } from "../../i18n/translator";
+import { modifierKeyLabel } from "../../search/modifier-key";
 
 export interface PlanApproval extends ApprovalDemands {
   readonly label: string;
@@ -78,7 +88,18 @@ interface ApprovalFormProps extends Pick<PlanPageProps, "close"> {
 
 const blockEvent = (event: { preventDefault: () => void }): void => event.preventDefault();
 
-/** Asks for what the plan's risk demands. Neither Enter nor paste confirms a plan. */
+/** Moves the focus to the first thing that the approval demands, unless the user is typing elsewhere. */
+function useFirstDemandFocus(isWanted: boolean): RefObject<HTMLDivElement | null> {
+  const form = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (!isWanted || document.activeElement?.matches("input, textarea") === true) return;
+    const first = form.current?.querySelector<HTMLElement>("[data-demand]") ?? form.current?.querySelector("input");
+    first?.focus({ preventScroll: true });
+  }, [isWanted]);
+  return form;
+}
+
+/** Asks for what the plan's risk demands. Users press Enter out of habit, so it approves only with Ctrl, and paste confirms nothing. */
 function ApprovalForm({ approval, isBlocked, close }: ApprovalFormProps): ReactElement {
   const { t, translateMessage } = useTranslator();
   const { text, statements, label, isCurrent = true, approve, decline } = approval;
@@ -87,11 +108,23 @@ function ApprovalForm({ approval, isBlocked, close }: ApprovalFormProps): ReactE
   const [reason, setReason] = useState("");
   const [isSending, setSending] = useState(false);
   const isConfirmed = (text === null || typed === text) && statements.every(({ code }) => ticked[code]);
+  const isReady = isConfirmed && isCurrent && !isBlocked;
+  const send = (): void => {
+    setSending(true);
+    void approve(reason.trim());
+  };
+  const form = useFirstDemandFocus(decline === undefined);
   return (
-    <div className="approval plan-approval">
+    <div
+      ref={form}
+      className="approval plan-approval"
+      role="presentation"
+      onKeyDown={getHotkeyHandler([["mod+Enter", () => isReady && !isSending && send()]])}
+    >
       <div className="statements">
         {statements.map((statement) => (
           <Checkbox
+            data-demand
             key={statement.code}
             label={translateMessage(statement)}
             checked={ticked[statement.code] ?? false}
@@ -107,6 +140,7 @@ function ApprovalForm({ approval, isBlocked, close }: ApprovalFormProps): ReactE
       />
       {text !== null && (
         <TextInput
+          data-demand
           className="grow"
           label={t("ui/confirm-type", { text })}
           aria-label={t("ui/confirm")}
@@ -123,18 +157,16 @@ function ApprovalForm({ approval, isBlocked, close }: ApprovalFormProps): ReactE
           {decline.label}
         </Button>
       )}
+      {isReady && <span className="small dim">{t("ui/approve-keys", { modifier: modifierKeyLabel })}</span>}
       <CancelButton close={close} />
       <Button
         autoFocus={decline !== undefined}
         {...(text !== null && { color: "red" })}
         size="sm"
-        disabled={!isConfirmed || !isCurrent || isBlocked}
+        disabled={!isReady}
         loading={isSending}
         onKeyDown={(event: KeyboardEvent) => event.key === "Enter" && event.preventDefault()}
-        onClick={() => {
-          setSending(true);
-          void approve(reason.trim());
-        }}
+        onClick={send}
       >
         {label}
       </Button>

@@ -7,36 +7,13 @@ import { useTranslator } from "../../i18n/translator";
 import { isPermanentStep } from "../../../contract/logic/plan-facts";
 import { getPartFailureCode } from "../../../contract/logic/salvage";
 import { StepCommand } from "./step-command";
+import { summarizeCommand } from "../../../contract/logic/step-summary";
 
-/** A laptop's screen has room for this many. */
-const maxShownSteps = 7;
-/** A link in the place of fewer steps would save no reading. */
-const minFoldedSteps = 3;
-
-/** Selects the step after which there is no way back, because the approval is about it. A long plan without one shows its first steps. */
-function selectKeySteps(steps: readonly PlanStep[]): readonly PlanStep[] {
-  const final = steps.find(isPermanentStep);
-  const key = final === undefined ? steps.slice(0, maxShownSteps - 2) : [final];
-  return steps.length - key.length < minFoldedSteps ? steps : key;
-}
-
-interface PlanStepsProps {
-  readonly steps: readonly PlanStep[];
-  /** Opens the plan with its key steps only. */
-  readonly startsShort?: boolean;
-}
-
-/** Lists a plan's steps. Each step expands to show its exact command and its checks. */
-export function PlanSteps({ steps, startsShort = false }: PlanStepsProps): ReactElement {
+/** Lists every step of a plan with its essential command. Each expands to show its whole script and its checks. */
+export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {
   const { t } = useTranslator();
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
-  const [isShort, setShort] = useState(startsShort);
   const areAllOpen = open.size === steps.length;
-  const shown = new Set(isShort ? selectKeySteps(steps) : steps);
-  const toggleCommands = (): void => {
-    setShort(false);
-    setOpen(new Set(areAllOpen ? [] : steps.keys()));
-  };
   return (
     <section className="card" aria-label={t("ui/steps")}>
       <div className="row between" style={{ padding: "4px 14px" }}>
@@ -45,32 +22,22 @@ export function PlanSteps({ steps, startsShort = false }: PlanStepsProps): React
           variant="subtle"
           size="compact-sm"
           leftSection={<IconCode size={14} aria-hidden />}
-          onClick={toggleCommands}
+          onClick={() => setOpen(new Set(areAllOpen ? [] : steps.keys()))}
         >
           {t(areAllOpen ? "ui/commands-fold" : "ui/commands-all")}
         </Button>
       </div>
       <ol className="plain-list steps">
-        {steps.map(
-          (step, at) =>
-            shown.has(step) && (
-              <PlanStepItem
-                key={at}
-                number={at + 1}
-                step={step}
-                back={step.takesBack ? listRollbackSteps(steps, at) : []}
-                isOpen={open.has(at)}
-                turn={() => setOpen(new Set(open.has(at) ? [...open].filter((one) => one !== at) : [...open, at]))}
-              />
-            ),
-        )}
-        {shown.size < steps.length && (
-          <li>
-            <button type="button" className="plain-button step-head link" onClick={() => setShort(false)}>
-              {t("ui/steps-all")}
-            </button>
-          </li>
-        )}
+        {steps.map((step, at) => (
+          <PlanStepItem
+            key={at}
+            number={at + 1}
+            step={step}
+            back={step.takesBack ? listRollbackSteps(steps, at) : []}
+            isOpen={open.has(at)}
+            turn={() => setOpen(new Set(open.has(at) ? [...open].filter((one) => one !== at) : [...open, at]))}
+          />
+        ))}
       </ol>
     </section>
   );
@@ -100,15 +67,13 @@ interface StepProps {
 
 function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactElement {
   const { t, translateMessage } = useTranslator();
-  const title = translateMessage(step.title);
-  const { member, node } = step.title.facts;
-  const namesItsHost = (node ?? member) === step.node && title.includes(step.node);
+  const command = summarizeCommand(step);
   return (
     <li>
       <button type="button" className="plain-button step-head" aria-expanded={isOpen} onClick={turn}>
         <span className="dim">{number}</span>
-        <span className="strong">{title}</span>
-        {!namesItsHost && <span className="tag">{step.node}</span>}
+        <span className="strong">{translateMessage(step.title)}</span>
+        <span className="small dim nowrap">{t("ui/step-runs-on", { node: step.node, account: step.runsAs })}</span>
         <span className="grow" />
         {isPermanentStep(step) && (
           <span className="small told nowrap" data-level="degraded">
@@ -117,6 +82,8 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
         )}
         <IconChevronRight size={14} className={isOpen ? "dim turned" : "dim"} aria-hidden />
       </button>
+      {!isOpen && typeof command === "string" && <code className="step-command">{command}</code>}
+      {!isOpen && typeof command !== "string" && <p className="step-command dim">{translateMessage(command)}</p>}
       {isOpen && (
         <div className="step-body">
           <StepCommand {...step} />

@@ -88,7 +88,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
               </Button>
             </section>
           )}
-          <PlanSteps steps={plan.steps} startsShort />
+          <PlanSteps steps={plan.steps} />
           {listRestartedMembers(plan).length > 0 && (
             <button type="button" className="plain-button link" onClick={() => navigate({ kind: "patch" })}>
               {t("ui/patch.instead")}

@@ -13,7 +13,7 @@ import {
 } from "./view";
 
 const recovery = onPage(primaryKilledCase, "recovery");
-const showCommands = clickButton(/^(Show all commands|显示全部命令)$/);
+const showCommands = clickButton(/^(Show scripts and checks|显示脚本和检查)$/);
 
 function onPlan(clusterId: string, action: string, target: string, options?: RecoveryOptionValues): Route {
   return onPage(clusterId, "recovery", { wanted: { action, target, ...(options && { options }) } });

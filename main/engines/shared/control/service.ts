@@ -67,9 +67,12 @@ export function createKillStepCommand(
   account: string,
   pid: number,
 ): RecoveryStepCommand {
-  return control === null
-    ? { kind: "run", command: { argv: buildKillArgv(pid), runAs: account } }
-    : createServiceControlStepCommand(buildKillCommand(control, account, pid), "kill", control, account, pid);
+  const essence = `kill -KILL ${pid} <its children>`;
+  if (control === null) return { kind: "run", command: { argv: buildKillArgv(pid), runAs: account }, essence };
+  return {
+    ...createServiceControlStepCommand(buildKillCommand(control, account, pid), "kill", control, account, pid),
+    essence,
+  };
 }
 
 /** Returns true if a service manager or an operator's command can keep the server stopped. */

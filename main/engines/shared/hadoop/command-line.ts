@@ -45,6 +45,7 @@ export function buildHadoopCliOperation(
   return {
     kind: "run",
     command: buildHostOrContainerCommand(parseServiceControl(settings.control), account, argv, "running"),
+    ...(script !== undefined && { essence: [tool, ...args].join(" ") }),
   };
 }
 

@@ -62,8 +62,10 @@ function buildScriptEffect(
   script: string,
   ...words: readonly string[]
 ): RecoveryStepCommand {
-  const argv = ["/bin/sh", "-c", script, "sh", findHostDataDirectory(memberConfig), ...words] as const;
-  return { kind: "run", command: { argv, runAs: getDataDirectoryOsAccount(memberConfig) } };
+  const directory = findHostDataDirectory(memberConfig);
+  const argv = ["/bin/sh", "-c", script, "sh", directory, ...words] as const;
+  const essence = `${script === unlockScript ? "rm" : "echo <a notice> >"} ${directory}/recovery.conf`;
+  return { kind: "run", command: { argv, runAs: getDataDirectoryOsAccount(memberConfig) }, essence };
 }
 
 /**
