@@ -105,9 +105,16 @@ export function useRecoveryResults(): readonly SearchResult[] {
   return [...useOpenClusterRecoveries(), ...useOtherClustersRecoveries()];
 }
 
+/** An action's code, such as `postgresql/switchover`, finds it in any language. Actions of the same name share their synonyms. */
+function listActionWords({ t, has }: ReturnType<typeof useTranslator>, action: string): string {
+  const synonyms = `ui/find.words.action.${action.split("/").at(-1)}`;
+  return [t(action), action, ...(has(synonyms) ? [t(synonyms)] : [])].join(" ");
+}
+
 /** The window knows the targets only for the open cluster, so these lead to the Actions page. */
 function useOtherClustersRecoveries(): readonly SearchResult[] {
-  const { t } = useTranslator();
+  const translator = useTranslator();
+  const { t } = translator;
   const engines = useEngines();
   const fleet = useStore((state) => state.fleet);
   const openId = useStore(({ route }) => (route.kind === "cluster" ? route.clusterId : null));
@@ -121,7 +128,7 @@ function useOtherClustersRecoveries(): readonly SearchResult[] {
         id: `recovery ${clusterId} ${action}`,
         label,
         about: name,
-        keywords: action,
+        keywords: listActionWords(translator, action),
         sign,
         go: () => navigate({ kind: "cluster", clusterId, page: "recovery" }),
       }));
@@ -131,7 +138,8 @@ function useOtherClustersRecoveries(): readonly SearchResult[] {
 
 /** Lists the open cluster's recoveries by target. One that is unavailable leads to the Actions page, with the reason. */
 function useOpenClusterRecoveries(): readonly SearchResult[] {
-  const { t, translateMessage } = useTranslator();
+  const translator = useTranslator();
+  const { t, translateMessage } = translator;
   const { title } = useActionLabels();
   const nowMs = useNow();
   const assessment = useStore(({ route, assessments }) =>
@@ -144,8 +152,7 @@ function useOpenClusterRecoveries(): readonly SearchResult[] {
   const available: SearchResult[] = [];
   const unavailable: SearchResult[] = [];
   for (const { action, targets, objections } of recoveries) {
-    // An action's code, such as `postgresql/switchover`, finds it in any language.
-    const keywords = `${t(action)} ${action}`;
+    const keywords = listActionWords(translator, action);
     const open = objections.length > 0 ? [] : targets.filter((one) => one.objections.length === 0);
     for (const { target } of open)
       available.push({

@@ -26,13 +26,12 @@ import { useNow } from "../state/clock";
 import { HealthLevelIcon } from "../components/level-icon";
 import { tabByStatusCategory, listClusterPages } from "../state/route";
 import { navigate, saveReport, useStore } from "../state/store";
-import { matchesSearch, sortClustersBySeverity } from "../views/fleet/fleet-model";
+import { sortClustersBySeverity } from "../views/fleet/fleet-model";
 import { useRoleRefusal } from "../state/access";
 import { useRelatedClusterGroups } from "../state/use-platforms";
 import { useControlResults, useRecoveryResults } from "./control-results";
 import type { SearchResult } from "./search-result";
-
-const maxResultsPerGroup = 8;
+import { rankResults } from "./rank";
 
 /**
  * The Ctrl+K search dialog, which lists suggested actions, clusters, tabs, hosts and findings. It opens each time the
@@ -66,17 +65,13 @@ function SearchResults({ text }: { readonly text: string }): ReactElement {
   const recoveries = useRecoveryResults().filter((one) => !suggested.some(({ label }) => label === one.label));
   const routeResults = useNavigationResults();
   const findings = useFindingResults();
-  const filterResults = (hits: readonly SearchResult[]): readonly SearchResult[] =>
-    hits
-      .filter(({ label, about, keywords = "" }) => matchesSearch(text, [label, about, keywords]))
-      .slice(0, maxResultsPerGroup);
-  const groups = [
-    { title: t("ui/find.do"), hits: filterResults(suggested) },
-    { title: t("ui/find.go"), hits: filterResults(routeResults) },
-    { title: t("ui/page-of.recovery"), hits: text === "" ? [] : filterResults(recoveries) },
-    { title: t("ui/find.controls"), hits: text === "" ? [] : filterResults(controls) },
-    { title: t("ui/findings"), hits: text === "" ? [] : filterResults(findings) },
-  ].filter(({ hits }) => hits.length > 0);
+  const isTyped = text.trim() !== "";
+  const groups = rankResults(text, [
+    { title: t("ui/find.do"), hits: [...suggested, ...(isTyped ? recoveries : [])] },
+    { title: t("ui/find.go"), hits: routeResults },
+    { title: t("ui/find.controls"), hits: isTyped ? controls : [] },
+    { title: t("ui/findings"), hits: isTyped ? findings : [] },
+  ]);
   if (groups.length === 0) return <Spotlight.Empty>{t("ui/find.nothing")}</Spotlight.Empty>;
   return (
     <>
@@ -174,9 +169,10 @@ function useNavigationResults(): readonly SearchResult[] {
       go: () => navigate({ kind: "platform", clusterId }),
     };
   });
-  const clusters = fleet.map(({ clusterId, name, level, worstFinding }): SearchResult => ({
+  const clusters = fleet.map(({ clusterId, name, level, worstFinding, aliases = [] }): SearchResult => ({
     id: clusterId,
     label: name,
+    keywords: aliases.join(" "),
     about: worstFinding === null ? "" : translateMessage(getFindingMessage(worstFinding, has)),
     sign: <HealthLevelIcon level={level} />,
     go: () => navigate({ kind: "cluster", clusterId, page: "overview" }),
@@ -212,7 +208,7 @@ function useNavigationResults(): readonly SearchResult[] {
       label: node,
       about: t("ui/find.host-of", { name }),
       sign: <IconServer2 size={16} aria-hidden />,
-      go: () => navigate({ kind: "cluster", clusterId, page: "servers" }),
+      go: () => navigate({ kind: "host", node }),
     })),
   );
   const nodes = [...new Set(fleet.flatMap((one) => one.nodes))];

@@ -157,6 +157,8 @@ it("search finds pages, tasks and recoveries in both languages, and opens a task
     }
     // "reports" is the YARN cluster, which has no data to verify, and "events" is Kafka.
     await expect.poll(() => search("verify reports"), { timeout: 30_000 }).toEqual([]);
+    expect((await search("add a cluster"))[0]).toBe("Add a cluster…");
+    expect((await search("logs")).filter((text) => !/log/i.test(text))).toEqual([]);
     await search("verify events");
     await page.locator(".mantine-Spotlight-action").first().click();
     await page.getByRole("dialog", { name: "Verify data" }).waitFor();
