@@ -173,9 +173,13 @@ export const clusterRequests = {
   "logs:read": defineRequest(() => [defineLogQuery(), logsSchema]),
   /** Keeps the values that clients and jobs have put into the lines. Nothing of it is stored. */
   "logs:read-whole": defineRequest(() => [defineLogQuery(), logsSchema]),
-  /** Reads the end of each log, or of one server's, and returns the patterns of the period that ends now. */
+  /** Reads the end of each log, or of one server's, and returns the patterns of the period, which ends now by default. */
   "log-patterns:read": defineRequest(() => [
-    clusterId.extend({ member: z.string().max(400).optional(), periodMs: z.number().positive().max(logMemoryMs) }),
+    clusterId.extend({
+      member: z.string().max(400).optional(),
+      periodMs: z.number().positive().max(logMemoryMs),
+      untilMs: z.number().optional(),
+    }),
     logPatternReportSchema,
   ]),
   /** `search` is a part of a job's name, or the ID of a run. */

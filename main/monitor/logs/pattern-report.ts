@@ -44,6 +44,22 @@ export function buildPatternReport(logs: readonly ServerLog[], fromMs: number, t
   };
 }
 
+/** Leaves out what was logged after a period that has ended. A line without a time goes with the one before it. */
+export function cutLog(log: ServerLog, untilMs: number): ServerLog {
+  const end = log.lines.findIndex(({ at }) => at !== null && at > untilMs);
+  const memory = log.memory && { ...log.memory, errors: log.memory.errors.filter((one) => one.onsetAtMs <= untilMs) };
+  const startMs = findStartMs(log.lines);
+  // An empty list would say that nothing was logged.
+  if (startMs !== null && startMs > untilMs)
+    return {
+      ...log,
+      memory,
+      lines: [],
+      problem: createMessage("logs/patterns.too-late", { member: log.member, at: startMs }),
+    };
+  return { ...log, memory, lines: end < 0 ? log.lines : log.lines.slice(0, end) };
+}
+
 function listPatterns(log: ServerLog, fromMs: number, untilMs: number): readonly ShownPattern[] {
   const read = groupLogEntries(log.lines).flatMap((group) => describeGroup(group, log, fromMs, untilMs) ?? []);
   return [...read, ...listUnreadErrors(log, fromMs).filter(({ id }) => !read.some((one) => one.id === id))];

@@ -18,7 +18,7 @@ import { ValueUnavailableError } from "../../remote/probe/probe";
 import type { LocalServices, Services } from "../../services";
 import type { HostSshClient } from "../../remote/ssh/access";
 import { createLogFollower, type LogFollower } from "./follower";
-import { buildPatternReport, type ServerLog } from "./pattern-report";
+import { cutLog, buildPatternReport, type ServerLog } from "./pattern-report";
 import { readGrowth, readLimits } from "./read-growth";
 import { readLogs, type ReadLogsDeps } from "./read-logs";
 
@@ -79,7 +79,7 @@ function describeReader(
 export async function readPatternReport(
   deps: Services,
   cluster: Cluster,
-  { member, periodMs }: RequestInput<"log-patterns:read">,
+  { member, periodMs, untilMs = Infinity }: RequestInput<"log-patterns:read">,
 ): Promise<LogPatternReport> {
   const members = cluster.members.filter((one) => member === undefined || one.member === member);
   if (members.length === 0)
@@ -106,9 +106,13 @@ export async function readPatternReport(
 
   const limiter = createConcurrencyLimiter(maxConcurrentReads);
   const logs = await Promise.all(members.map((one) => limiter.run(() => readServer(one))));
-  const nowMs = deps.clock.nowMs();
-  const report = buildPatternReport(logs, nowMs - periodMs, nowMs);
-  const open = listRecordedFindings(await deps.past.read(cluster.clusterId, nowMs - periodMs, nowMs));
+  const endMs = Math.min(untilMs, deps.clock.nowMs());
+  const report = buildPatternReport(
+    logs.map((log) => cutLog(log, untilMs)),
+    endMs - periodMs,
+    endMs,
+  );
+  const open = listRecordedFindings(await deps.past.read(cluster.clusterId, endMs - periodMs, endMs));
   return { ...report, notes: [...quoteWorstProblem(open), ...report.notes] };
 }
 

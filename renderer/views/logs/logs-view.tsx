@@ -15,7 +15,7 @@ import { useLogPatterns } from "./use-log-patterns";
 
 interface LogsViewProps {
   readonly assessment: Assessment;
-  /** The time at which to open the lines. With null they start folded. */
+  /** The time at which to open the lines. With null they open at the end of the period. */
   readonly atMs: number | null;
 }
 
@@ -36,7 +36,8 @@ function ClusterLogs({
   const [member, setMember] = useState(firstMember);
   const [text, setText] = useState("");
   const [reloadCount, setReloadCount] = useState(0);
-  const [lines, setLines] = useState<{ readonly atMs: number | null } | null>(atMs === null ? null : { atMs });
+  const [lines, setLines] = useState<{ readonly atMs: number | null } | null>({ atMs });
+  const { untilMs = null } = usePeriod();
   const { report, isReading } = useLogPatterns(clusterId, member, reloadCount);
   const field = useRef<HTMLInputElement>(null);
   const linesFrame = useRef<HTMLDetailsElement>(null);
@@ -97,7 +98,7 @@ function ClusterLogs({
       >
         <summary className="strong">{t("logs/view.lines")}</summary>
         {lines !== null && (
-          <LogLines key={reloadCount} clusterId={clusterId} member={member} text={text} atMs={lines.atMs} />
+          <LogLines key={reloadCount} clusterId={clusterId} member={member} text={text} atMs={lines.atMs ?? untilMs} />
         )}
       </details>
     </Stack>
@@ -105,8 +106,7 @@ function ClusterLogs({
 }
 
 function LogHeadline({ report }: { readonly report: LogPatternReport }): ReactElement {
-  const { t, translateMessage } = useTranslator();
-  const hasEnd = usePeriod().untilMs !== undefined;
+  const { translateMessage } = useTranslator();
   const { sources, notes } = report;
   const isRead = sources.some(({ problem }) => problem === null);
   const events = describeLogEvents(report);
@@ -116,7 +116,7 @@ function LogHeadline({ report }: { readonly report: LogPatternReport }): ReactEl
     <div className="stack tight">
       {isRead && <h2 style={{ fontSize: 18 }}>{headline.map(translateMessage).join(" ")}</h2>}
       <Text size="sm" c="dimmed">
-        {[...details.map(translateMessage), ...(hasEnd ? [t("logs/patterns.until-now")] : [])].join(" ")}
+        {details.map(translateMessage).join(" ")}
       </Text>
       {sources.map(
         ({ member, problem }) =>

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import { logMemoryMs, type LogPatternReport } from "../../../contract/model/log-patterns";
 import { request } from "../../api";
-import { toTimeSpan, usePeriod } from "../../state/period";
+import { usePeriod } from "../../state/period";
 import { unwrapOrShowError } from "../../state/store";
 
 export interface LogPatternsState {
@@ -10,17 +10,22 @@ export interface LogPatternsState {
   readonly isReading: boolean;
 }
 
-/** Reads the patterns from the start of the chosen period until now, and again when `reloadCount` changes. */
+/** Reads the patterns of the chosen period, and again when `reloadCount` changes. */
 export function useLogPatterns(clusterId: string, member: string | null, reloadCount: number): LogPatternsState {
   const period = usePeriod();
   const [read, setRead] = useState<{ key: string; report: LogPatternReport | null } | null>(null);
   const key = JSON.stringify([clusterId, member, period, reloadCount]);
   useEffect(() => {
     let isCancelled = false;
-    const nowMs = Date.now();
-    const periodMs = Math.min(logMemoryMs, nowMs - toTimeSpan(period, nowMs).fromMs);
+    const { untilMs } = period;
+    const periodMs = Math.min(logMemoryMs, period.spanMs);
     void unwrapOrShowError(
-      request("log-patterns:read", { clusterId, periodMs, ...(member !== null && { member }) }),
+      request("log-patterns:read", {
+        clusterId,
+        periodMs,
+        ...(untilMs !== undefined && { untilMs }),
+        ...(member !== null && { member }),
+      }),
     ).then((report) => isCancelled || setRead({ key, report }));
     return () => {
       isCancelled = true;

@@ -57,6 +57,14 @@ export function listServerLogPatterns(engine: PostgresqlEngineId): readonly LogP
       level: "degraded",
       pattern: /due to conflict with recovery/,
     },
+    {
+      // The closing "contains errors" also follows a valid change that needs a restart.
+      code: `${engine}/log.setting-refused`,
+      keepsRunning: true,
+      level: "degraded",
+      pattern:
+        /LOG: {2}(?:invalid value for parameter|unrecognized configuration parameter|syntax error in file|.{1,60} is outside the valid range for parameter)/,
+    },
     { code: `${engine}/log.archive-failed`, level: "degraded", pattern: /archive command failed/ },
     {
       code: `${engine}/log.checkpoints-frequent`,

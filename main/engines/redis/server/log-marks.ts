@@ -34,4 +34,4 @@ export const redisLogMarks: readonly MarkedLine[] = [
 ];
 
 /** A child that saves a snapshot, marked with C, can crash without the server. */
-export const redisCrashPattern = /\d:[MSX] .{0,80}crashed by signal/;
+export const redisCrashPattern = /\d:[MSX] .{0,80}(?:crashed by signal|Guru Meditation|=== ASSERTION FAILED ===)/;
