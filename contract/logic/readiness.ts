@@ -110,9 +110,9 @@ export interface RankedFix {
 }
 
 /**
- * Lists the fixes of the open risks, with the one that gains most first. That is decided by the worst risk, then by the
- * number of production clusters, then of all clusters. After that a "no" comes before an open question, and the order of
- * the questions decides.
+ * Lists the fixes of the open risks by the harm that they prevent. A missing backup comes first, because nothing brings its
+ * data back, and a failure that merely goes unnoticed comes last. Otherwise the worst risk decides, then the number of
+ * production clusters, then of all clusters. After that a "no" comes before an open question, and then the order of the questions.
  */
 export function rankFixes(clusters: readonly ClusterReadiness[]): readonly RankedFix[] {
   const open = clusters.flatMap((cluster) => listOpenRisks(cluster).map((risk) => ({ cluster, risk })));
@@ -120,7 +120,9 @@ export function rankFixes(clusters: readonly ClusterReadiness[]): readonly Ranke
     .flatMap((risks) => buildRankedFix(risks) ?? [])
     .sort(
       (one, other) =>
+        Number(lacksBackup(other)) - Number(lacksBackup(one)) ||
         compareSeverity(one.level, other.level) ||
+        Number(isHarmless(one)) - Number(isHarmless(other)) ||
         countProduction(other) - countProduction(one) ||
         listProtectedClusters(other).length - listProtectedClusters(one).length ||
         Number(isCertain(other)) - Number(isCertain(one)) ||
@@ -143,6 +145,16 @@ export function listProtectedClusters({ risks }: RankedFix): readonly ClusterRea
 
 function countProduction(fix: RankedFix): number {
   return listProtectedClusters(fix).filter(({ environment }) => environment === "production").length;
+}
+
+function lacksBackup({ risks }: RankedFix): boolean {
+  return risks.some(
+    ({ cluster, risk }) => risk.question === "backup" && findAnswer(cluster, "backup")?.answer === "no",
+  );
+}
+
+function isHarmless({ risks }: RankedFix): boolean {
+  return risks.every(({ risk }) => risk.problem.code === "readiness/risk.blind-spot");
 }
 
 function isCertain({ risks }: RankedFix): boolean {

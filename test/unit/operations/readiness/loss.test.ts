@@ -134,14 +134,15 @@ describe("the loss of several hosts", () => {
     ]);
   });
 
-  it("puts one fix first for all clusters that a rack of ZooKeeper servers would stop", () => {
+  it("puts a missing backup first, and then one fix for all clusters that a rack of ZooKeeper servers would stop", () => {
     const labels = label("rack", "r7", "z1", "z2", "z3");
     const clusters = [
       assess("flink/healthy", relyOn("zookeeper/healthy", { labels })),
       assess("zookeeper/healthy", () => ({ domains: listDomains(["z1", "z2", "z3"], { labels }) })),
       assess("etcd/healthy"),
     ];
-    const [first] = rankFixes(clusters);
+    const [backup, first] = rankFixes(clusters);
+    expect(say(backup.fix.title)).toBe("Back up config");
     expect([say(first.fix.title), first.risks.map(({ cluster }) => cluster.name)]).toEqual([
       "locks: move a server out of the rack r7",
       ["enrichment", "locks"],
