@@ -74,7 +74,6 @@ test("the logs are read, merged, explained, followed and filtered", detail, asyn
   await expect(page.getByRole("table", { name: "Patterns" })).toContainText("starting PostgreSQL");
   await expect(page.getByText(/^database system is ready to accept/).first()).toBeHidden();
   await saveScreenshot(page, "5-log-patterns");
-  await page.getByText("Lines", { exact: true }).click();
   await expect(page.getByRole("log").getByText("The server is ready to accept connections.").first()).toBeVisible();
   for (const name of ["keel-1", "keel-3"]) {
     await lab.psql(name, `DO $$ BEGIN RAISE WARNING 'written on host ${name} while it is followed'; END $$`);
@@ -126,6 +125,8 @@ test("shows the impact of stopping a host and the action that hands over its rol
   const { page } = world();
   await page.getByRole("button", { name: "Impact of stopping keel-2" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
+  await expect(page.getByRole("region", { name: "This host" })).toContainText(/Address.*Highest disk usage\d+/);
+  await expect(page.getByRole("region", { name: "What runs here" })).toContainText("demo");
   // The embedded cluster's data is in the temporary directory, so none of its servers would come back.
   await expect(page.getByText("Stopping this host would require manual intervention.")).toBeVisible();
   await expect(page.getByText(/^keel-2 keeps data /)).toBeVisible();

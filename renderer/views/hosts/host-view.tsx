@@ -19,9 +19,10 @@ import { RecoveryRiskLabel } from "../recovery/offers";
 import { NeedsRole } from "../../components/needs-role";
 import type { HostShutdownImpact } from "../../../contract/model/readiness";
 import { useHostStop } from "./use-host-stop";
+import { HostFacts } from "./host-facts";
 
 /**
- * The host page: the impact of stopping the host on each of its clusters, and the actions to take before maintenance.
+ * The host page: what the host is and runs, the impact of stopping it on each of its clusters, and the actions to take before maintenance.
  */
 export function HostView({ node }: { readonly node: string }): ReactElement {
   const { t } = useTranslator();
@@ -102,8 +103,10 @@ function HostStopImpact({ node, takeOut }: { readonly node: string; readonly tak
   const level = stops.length === 0 ? "unknown" : rateLosses(stops);
   return (
     <>
+      <h1 style={{ overflowWrap: "anywhere" }}>{node}</h1>
+      <HostFacts node={node} assessments={assessed} />
       <div>
-        <h1 style={{ overflowWrap: "anywhere" }}>{t("ui/stop-host.title", { node })}</h1>
+        <h2 style={{ overflowWrap: "anywhere", fontSize: 18 }}>{t("ui/stop-host.title", { node })}</h2>
         <p aria-live="polite" className="row" style={{ marginTop: 4 }}>
           <HealthLevelIcon level={level} />
           <span className="strong">
