@@ -110,6 +110,7 @@ function GlobalNotices(): ReactElement {
       )}
       {error !== null && (
         <Alert
+          className="failed-request"
           color="orange"
           title={t("ui/trouble")}
           withCloseButton

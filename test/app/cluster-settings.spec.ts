@@ -52,7 +52,7 @@ test("a member's discovered setting can be overridden, is shown next to the over
     .getByRole("navigation")
     .getByRole("button", { name: /registry/ })
     .click();
-  await page.getByRole("button", { name: "Settings for registry" }).click();
+  await page.getByRole("button", { name: "Connection of registry" }).click();
   const account = page.getByLabel("Service account");
   await expect(account).toHaveValue("etcd");
   await expect(page.getByRole("button", { name: "Save and refresh" })).toBeDisabled();
@@ -82,10 +82,14 @@ test("shows why a service's certificate cannot be inspected", async () => {
 test("a cluster can be renamed, and is removed only after its name is typed", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Rename or remove" }).click();
-  await page.getByLabel("Name", { exact: true }).fill("orders");
-  await page.getByRole("button", { name: "Rename" }).click();
+  const name = page.getByLabel("Name", { exact: true });
+  await name.fill("a\u202eb");
+  await name.press("Enter");
+  await expect(name).toHaveAttribute("aria-invalid", "true");
+  await name.fill("orders");
+  await name.press("Enter");
   await expect(page.getByRole("heading", { name: "orders", exact: true })).toBeVisible();
-  await page.getByRole("button", { name: "Settings for orders" }).click();
+  await page.getByRole("button", { name: "Connection of orders" }).click();
   await page.getByRole("tab", { name: "Rename or remove" }).click();
   await seen("14-remove-cluster");
   await page.getByLabel("Type orders to confirm").fill("order");
@@ -109,4 +113,23 @@ test("an alert channel whose only cluster was removed says that it covers none",
   await seen("14-channel-without-cluster");
   await channel.getByRole("button", { name: "Edit" }).click();
   await expect(page.getByRole("dialog")).toContainText("A removed cluster");
+});
+
+test("a number that is not allowed gets its error at the field, and no part of it is saved", async () => {
+  const { page } = launched;
+  await page.keyboard.press("Escape");
+  await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
+  const interval = page.getByRole("textbox", { name: /interval/i });
+  const readSaved = () =>
+    page.evaluate(async () => (await window.evenkeel.request["preferences:read"](undefined)).value.cycleSeconds);
+  for (const wrong of ["900", "22.5"]) {
+    await interval.clear();
+    await interval.pressSequentially(wrong);
+    await interval.press("Enter");
+    await expect(interval).toHaveAccessibleDescription(/Enter a whole number from 2 to 600/);
+    expect(await readSaved()).toBe(5);
+  }
+  await interval.fill("12");
+  await interval.press("Enter");
+  await expect.poll(readSaved).toBe(12);
 });

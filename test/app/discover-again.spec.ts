@@ -38,7 +38,7 @@ test("an incomplete cluster is not green, and is completed by naming the host of
     await expect(page.getByText(/which Evenkeel does not monitor/).first()).toBeVisible(patient);
     await saveScreenshot(page, "discovery-3-finding");
 
-    await page.getByRole("button", { name: "Settings for demo" }).click();
+    await page.getByRole("button", { name: "Connection of demo" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Discover again" }).click();
     await question.fill(third.address, patient);
     await page.getByRole("button", { name: "Retry with these hosts" }).click();

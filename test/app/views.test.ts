@@ -44,7 +44,6 @@ async function useTopology(page: Page): Promise<void> {
   await see(panel.getByRole("button", { name: "Switch over to pg-3…" })).toBeVisible();
   await panel.getByRole("button", { name: "More" }).click();
   await page.getByRole("menuitem", { name: "Logs of pg-3" }).click();
-  await page.getByText("Lines", { exact: true }).click();
   await see(page.locator(".log-member").first()).toHaveText("pg-3");
 }
 
@@ -288,7 +287,6 @@ async function useBalancer(page: Page): Promise<void> {
   await see(approve).toBeDisabled();
   await page.getByRole("button", { name: "Update plan" }).click();
   await see(approve).toBeEnabled();
-  await page.getByRole("button", { name: "Show all commands" }).click();
   await see(page.getByRole("main")).toContainText("balancer -threshold 7");
 }
 

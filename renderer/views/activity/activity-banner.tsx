@@ -14,12 +14,15 @@ import { NeedsRole } from "../../components/needs-role";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { navigate } from "../../state/store";
+import { hasFindingTrait } from "../../../contract/logic/traits";
 
 interface BannerProps {
   readonly report: ActivityReport;
   readonly assessment: Assessment;
   /** The open findings about slow or failing requests. */
   readonly findings: readonly Finding[];
+  /** False for a period that has ended. */
+  readonly isNow: boolean;
 }
 
 /** It is never green: a server's counters do not show the clients that cannot reach it. */
@@ -31,13 +34,16 @@ const levelByState: Readonly<Record<ActivityReport["state"], HealthLevel>> = {
 };
 
 /** The report's sentence and, while clients suffer, what to do about it. */
-export function ActivityBanner({ report, assessment, findings }: BannerProps): ReactElement {
+export function ActivityBanner({ report, assessment, findings, isNow }: BannerProps): ReactElement {
   const { t, translateMessage, has } = useTranslator();
   const [isAdviceOpen, setAdviceOpen] = useState(false);
   const { state, headline, details, source } = report;
   const told = state === "suffering" ? findings.filter((one) => findSufferingMember([one]) === source?.member) : [];
   const untold = findings.find((one) => !told.includes(one));
   const [finding] = told;
+  const lockQueues = assessment.findings.filter(
+    (one) => hasFindingTrait(one, "slowness") && !hasFindingTrait(one, "measured"),
+  );
   const level = (state === "suffering" ? report.level : undefined) ?? finding?.level ?? levelByState[state];
   return (
     <section className="incident verdict" data-level={level} aria-label={t("ui/now")}>
@@ -51,14 +57,14 @@ export function ActivityBanner({ report, assessment, findings }: BannerProps): R
           </p>
         )}
       </div>
-      {finding !== undefined && (
-        <div className="row">
+      <div className="row">
+        {finding !== undefined && (
           <Button variant="default" aria-expanded={isAdviceOpen} onClick={() => setAdviceOpen(!isAdviceOpen)}>
             {t("ui/activity.advice")}
           </Button>
-          <ActionButton findings={told} assessment={assessment} />
-        </div>
-      )}
+        )}
+        <ActionButton findings={[...told, ...(isNow ? lockQueues : [])]} assessment={assessment} />
+      </div>
       {isAdviceOpen && told.map((one) => <Advice key={one.code} finding={one} assessment={assessment} />)}
     </section>
   );
@@ -70,7 +76,7 @@ function StateIcon({ state, level }: Pick<ActivityReport, "state"> & { readonly 
   return <HealthLevelIcon level={level} size={22} />;
 }
 
-function ActionButton({ findings, assessment }: Omit<BannerProps, "report">): ReactElement | null {
+function ActionButton({ findings, assessment }: Pick<BannerProps, "findings" | "assessment">): ReactElement | null {
   const { title } = useActionLabels();
   const isStale = useIsPollDataStale(assessment);
   const [wanted] = findings

@@ -62,7 +62,7 @@ export function ActivityPage({ assessment, atMs }: ActivityPageProps): ReactElem
   return (
     <div className="stack activity">
       {notice}
-      <ActivityBanner report={report} assessment={assessment} findings={findings} />
+      <ActivityBanner report={report} assessment={assessment} findings={findings} isNow={isNow} />
       {isNow && <ShapesQuestion clusterId={clusterId} />}
       <section className="card pad" aria-label={t("load/title")}>
         <Controls {...{ assessment, report, change }} view={{ ...view, member }} />

@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Button, Group, Modal, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
 import type {
   AddressToHostMap,
@@ -16,6 +16,7 @@ import { SshClientSelect } from "../../components/transport-select";
 import { useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useHostSuggestions } from "./add-cluster-outcome";
 import { DiscoveredClusterList } from "./found-clusters";
+import { WholeNumberInput } from "../../components/whole-number-input";
 
 /**
  * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
@@ -50,7 +51,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
   const hosts = useHostSuggestions();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
-  const [port, setPort] = useState<number | string>("");
+  const [port, setPort] = useState<number | null>(null);
   const [transport, setTransport] = useState<SshClientType>("auto");
   const [relay, setRelay] = useState(false);
   const [service, setService] = useState<ServiceLoginCredentials>({ user: "", certFile: "", keyFile: "" });
@@ -70,7 +71,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
     const login: Login = {
       host: host.trim(),
       ...(user.trim() !== "" && { user: user.trim() }),
-      ...(typeof port === "number" && { port }),
+      ...(port !== null && { port }),
       ...(transport !== "auto" && { transport }),
       ...(usesRelay && { relay: true }),
     };
@@ -107,7 +108,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
           )}
           <Group grow>
             <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
-            <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
+            <WholeNumberInput label={t("ui/port")} value={port} change={setPort} min={1} max={65535} isOptional />
           </Group>
           <SshClientSelect value={transport} change={setTransport} isFirst={false} />
           <RelayCheckbox value={relay} change={setRelay} />

@@ -1,16 +1,4 @@
-import {
-  Alert,
-  Button,
-  Group,
-  Modal,
-  MultiSelect,
-  NativeSelect,
-  NumberInput,
-  Stack,
-  Switch,
-  Text,
-  TextInput,
-} from "@mantine/core";
+import { Alert, Button, Group, Modal, MultiSelect, NativeSelect, Stack, Switch, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import {
   alertChannelKinds,
@@ -28,6 +16,7 @@ import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { useStore } from "../../state/store";
 import { ReportFields } from "./report-fields";
+import { WholeNumberInput } from "../../components/whole-number-input";
 
 interface ChannelFormProps {
   readonly channel: AlertChannel;
@@ -162,13 +151,13 @@ export function AlertChannelForm({ channel, isNew, onClose }: ChannelFormProps):
                 change({ minLevel: alertLevels[event.currentTarget.selectedIndex] ?? draft.minLevel })
               }
             />
-            <NumberInput
+            <WholeNumberInput
               label={t("alerts/field.heartbeat")}
               min={0}
               max={10_080}
-              allowDecimal={false}
               value={draft.heartbeatMinutes}
-              onChange={(value) => change({ heartbeatMinutes: Number(value) })}
+              change={(value) => change({ heartbeatMinutes: value ?? 0 })}
+              isOptional
             />
           </Group>
           <Switch

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, Modal, NumberInput, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Checkbox, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { Login, SshLoginUpdate, Node } from "../../../contract/model/inventory";
 import { request } from "../../api";
@@ -7,6 +7,7 @@ import { unwrapOrShowError } from "../../state/store";
 import { RelayCheckbox } from "../../components/relay-checkbox";
 import { SshClientSelect } from "../../components/transport-select";
 import { NeedsRole } from "../../components/needs-role";
+import { WholeNumberInput } from "../../components/whole-number-input";
 
 /** A link that opens a dialog for changing a host's SSH user, port, client and relay. */
 export function ChangeSshLoginLink({
@@ -69,13 +70,13 @@ function LoginForm({
 }): ReactElement {
   const { t } = useTranslator();
   const [user, setUser] = useState(kept.user ?? "");
-  const [port, setPort] = useState<number | string>(kept.port ?? "");
+  const [port, setPort] = useState(kept.port ?? null);
   const [transport, setTransport] = useState(kept.transport ?? "auto");
   const [relay, setRelay] = useState(kept.relay === true);
   const [isForAll, setForAll] = useState(false);
   const entered = {
     user: user.trim() === "" ? null : user.trim(),
-    port: typeof port === "number" ? port : null,
+    port,
     transport,
   };
   // Send only the login fields that the user changed. If the change is applied to all hosts, each host then keeps its
@@ -98,7 +99,7 @@ function LoginForm({
         <SshClientSelect value={transport} change={setTransport} isFirst />
         <Group grow>
           <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
-          <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} allowDecimal={false} />
+          <WholeNumberInput label={t("ui/port")} value={port} change={setPort} min={1} max={65535} isOptional />
         </Group>
         <RelayCheckbox value={relay} change={setRelay} />
         <Checkbox

@@ -15,12 +15,14 @@ export interface EnvironmentGroup<T> {
 
 type SortableCluster = Pick<ClusterSummary, "environment" | "level" | "name">;
 
-/** Groups clusters by environment, production first. Each group is sorted by severity, then by name. */
+/** Groups clusters by environment, production first. Each group is sorted by name, so that the sidebar keeps its order. */
 export function groupByEnvironment<T extends SortableCluster>(fleet: readonly T[]): readonly EnvironmentGroup<T>[] {
   return [...environments, null]
     .map((environment) => ({
       environment,
-      clusters: sortClustersBySeverity(fleet.filter((one) => one.environment === environment)),
+      clusters: fleet
+        .filter((one) => one.environment === environment)
+        .sort((one, other) => one.name.localeCompare(other.name)),
     }))
     .filter(({ clusters }) => clusters.length > 0);
 }

@@ -7,6 +7,7 @@ import { Timestamp } from "../../components/time";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
 import { NeedsRole } from "../../components/needs-role";
+import { useDraft } from "../../state/drafts";
 
 /** The operators' notes, and a field for the next one. */
 export function IncidentNotes({
@@ -17,7 +18,7 @@ export function IncidentNotes({
   readonly reload: () => void;
 }): ReactElement {
   const { t } = useTranslator();
-  const [draft, setDraft] = useState("");
+  const [draft, setDraft] = useDraft(`note ${incidentId}`);
   const [isSaving, setSaving] = useState(false);
   const [changed, setChanged] = useState<{ readonly savedText: string } | null>(null);
   const save = async (): Promise<void> => {

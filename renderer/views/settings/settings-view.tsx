@@ -1,4 +1,4 @@
-import { Input, NumberInput, SegmentedControl, Stack, Switch, Tabs, Title } from "@mantine/core";
+import { Input, SegmentedControl, Stack, Switch, Tabs, Title } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
@@ -13,6 +13,7 @@ import { ServerSettings } from "./server-settings";
 import { NeedsRole } from "../../components/needs-role";
 import { ThresholdSettings } from "./threshold-settings";
 import { ReadOnlySettings } from "./read-only-settings";
+import { WholeNumberInput } from "../../components/whole-number-input";
 
 export function SettingsView({ tab }: { readonly tab: "settings" | "alerts" }): ReactElement {
   const { t } = useTranslator();
@@ -59,13 +60,14 @@ function GeneralSettings(): ReactElement {
         />
       </Input.Wrapper>
       <NeedsRole request="preferences:write" showsReason>
-        <NumberInput
+        <WholeNumberInput
           label={t("ui/cycle")}
           description={t("ui/cycle.help")}
           min={2}
           max={600}
           value={preferences.cycleSeconds}
-          onChange={(value) => typeof value === "number" && value >= 2 && change({ cycleSeconds: value })}
+          change={(value) => value !== null && change({ cycleSeconds: value })}
+          isSavedAtOnce
         />
         <Switch
           label={t("ui/read-only")}

@@ -77,6 +77,7 @@ describe("the fleet", () => {
 
   it("is grouped by environment, with production first and unlabelled clusters last", () => {
     const groups = groupByEnvironment([
+      cluster("y", "critical"),
       cluster("x", "ok"),
       cluster("s", "ok", { environment: "staging" }),
       cluster("p", "ok", { environment: "production" }),
@@ -84,7 +85,7 @@ describe("the fleet", () => {
     expect(groups.map(({ environment, clusters }) => [environment, ...names(clusters)])).toEqual([
       ["production", "p"],
       ["staging", "s"],
-      [null, "x"],
+      [null, "x", "y"],
     ]);
   });
 

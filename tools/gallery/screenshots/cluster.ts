@@ -16,7 +16,7 @@ export const clusterViews: readonly View[] = [
   { name: "stale-cluster", place: outage, options: { read: "long-ago" } },
   { name: "zoomed", place: outage, width: 640, height: 360 },
   { name: "why-stopped", place: outage, height: 1150, act: (page) => page.locator(".incident summary").last().click() },
-  { name: "cluster-settings", place: outage, act: clickButton(/^Settings for | 的设置$/) },
+  { name: "cluster-settings", place: outage, act: clickButton(/^Connection of | 的连接$/) },
   { name: "partly-read", place: onPage("postgresql/one-node-unreachable", "overview") },
   { name: "host-lost", place: onPage(hostLostCase, "overview") },
   { name: "successors-differ", place: onPage("postgresql/successors-differ", "overview"), height: 1200 },

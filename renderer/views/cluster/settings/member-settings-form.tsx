@@ -1,15 +1,4 @@
-import {
-  Alert,
-  Anchor,
-  Button,
-  Checkbox,
-  Group,
-  NativeSelect,
-  NumberInput,
-  SimpleGrid,
-  Stack,
-  TextInput,
-} from "@mantine/core";
+import { Alert, Anchor, Button, Checkbox, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { SettingValue } from "../../../../contract/model/inventory";
 import type { MemberSetting, MemberSettings, SettingsChange } from "../../../../contract/model/settings";
@@ -17,6 +6,7 @@ import { request } from "../../../api";
 import { useTranslator } from "../../../i18n/translator";
 import type { Message } from "../../../../contract/i18n/message";
 import { groupSettings } from "./setting-groups";
+import { WholeNumberInput } from "../../../components/whole-number-input";
 
 interface Props {
   readonly clusterId: string;
@@ -153,14 +143,13 @@ function SettingField({ label, setting, given, give }: SettingFieldProps): React
       );
     case "number":
       return (
-        <NumberInput
+        <WholeNumberInput
           label={label}
           description={description}
-          value={typeof value === "number" ? value : ""}
-          onChange={(next) => typeof next === "number" && give(next)}
+          value={typeof value === "number" ? value : null}
+          change={(next) => next !== null && give(next)}
           min={0}
           max={/port$/i.test(name) ? 65_535 : Number.MAX_SAFE_INTEGER}
-          allowDecimal={false}
         />
       );
     case "text":

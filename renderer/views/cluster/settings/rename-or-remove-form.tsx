@@ -1,5 +1,6 @@
 import { Alert, Button, Divider, Group, Stack, Text, TextInput } from "@mantine/core";
-import { useEffect, useState, type ReactElement } from "react";
+import { useEffect, useState, type ReactElement, type SyntheticEvent } from "react";
+import type { Message } from "../../../../contract/i18n/message";
 import { findOffer } from "../../../../contract/logic/traits";
 import type { Remnant } from "../../../../contract/model/remnants";
 import { request } from "../../../api";
@@ -14,7 +15,7 @@ interface Props {
 
 /** A form for renaming a cluster or removing it from Evenkeel. Removal requires typing the cluster's name. */
 export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElement {
-  const { t } = useTranslator();
+  const { t, translateMessage } = useTranslator();
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const [remnants, setRemnants] = useState<readonly Remnant[] | "reading">("reading");
@@ -24,9 +25,12 @@ export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElem
   }, [clusterId]);
   const isReading = remnants === "reading";
   const leavesRemnants = !isReading && remnants.length > 0;
-  const rename = async (): Promise<void> => {
-    // Close the dialog if the rename succeeded. `unwrapOrShowError` returns null only on failure.
-    if ((await unwrapOrShowError(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
+  const [problem, setProblem] = useState<Message | null>(null);
+  const rename = async (event: SyntheticEvent): Promise<void> => {
+    event.preventDefault();
+    const reply = await request("cluster:rename", { clusterId, name: next.trim() });
+    if (reply.ok) close();
+    else setProblem(reply.sentence);
   };
   const remove = async (): Promise<void> => {
     if ((await unwrapOrShowError(request("cluster:forget", { clusterId }))) === null) return;
@@ -35,18 +39,25 @@ export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElem
   };
   return (
     <Stack>
-      <Group align="end">
-        <TextInput
-          label={t("ui/name")}
-          value={next}
-          maxLength={80}
-          flex={1}
-          onChange={(event) => setNext(event.currentTarget.value)}
-        />
-        <Button disabled={next.trim() === "" || next.trim() === name} onClick={() => void rename()}>
-          {t("ui/correct.rename")}
-        </Button>
-      </Group>
+      <form onSubmit={(event) => void rename(event)}>
+        <Group align="end">
+          <TextInput
+            label={t("ui/name")}
+            value={next}
+            maxLength={80}
+            flex={1}
+            error={problem && translateMessage(problem)}
+            inputWrapperOrder={["label", "error", "input"]}
+            onChange={(event) => {
+              setNext(event.currentTarget.value);
+              setProblem(null);
+            }}
+          />
+          <Button type="submit" disabled={next.trim() === "" || next.trim() === name}>
+            {t("ui/correct.rename")}
+          </Button>
+        </Group>
+      </form>
       <Divider />
       <Text size="sm">{t("ui/correct.remove-help")}</Text>
       {isReading && <p className="dim small">{t("recovery/remnants.reading")}</p>}
