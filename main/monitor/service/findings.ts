@@ -25,7 +25,11 @@ export function describeLostWork({ gap, leaders }: WorkMemory, times: readonly F
     kind: "other",
     level: "critical",
     subject: { kind: "member", member: successor.member },
-    facts: { member: successor.member, members: leaders.join(", "), since: successor.sinceMs },
+    facts: {
+      member: successor.member,
+      members: leaders.filter((one) => one !== successor.member).join(", "),
+      since: successor.sinceMs,
+    },
     evidence: [],
     firstSeenAt: 0,
     explainedBy: null,

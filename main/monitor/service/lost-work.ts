@@ -96,7 +96,7 @@ export function noteWork(before: WorkMemory, poll: WorkPoll): WorkMemory {
 
 /** A hung server cannot be read. Its next reading spans the hang, and shows whether it has worked meanwhile. */
 function isStall(work: RatedWork, { gap }: WorkMemory, { findings }: WorkPoll): boolean {
-  const wasSuspected = findings.some(({ mayBeCritical }) => mayBeCritical);
+  const wasSuspected = findings.some((one) => leadsTo(one, "clients-refused now"));
   return gap === null && wasSuspected && getLengthMs(work) >= minStallMs && work.share <= maxStallShare;
 }
 

@@ -28,6 +28,8 @@ export interface Clientele {
   measure(now: Traffic): Loss & { readonly lostAtMs: number | null };
   /** Takes in traffic that no access problem has reduced. */
   learn(now: Traffic): void;
+  /** Returns true if the missing traffic left too long ago for a refusal that begins now to be the reason. */
+  isLossOld(now: Traffic): boolean;
 }
 
 export interface UsualTraffic {
@@ -40,7 +42,9 @@ const maxLossAgeMs = 60_000;
 /** The usual traffic is kept while it is missing, and forgotten once it has evidently left of its own accord. */
 export function followClientele(usual: UsualTraffic = { history: [] }): Clientele {
   let lostAtMs: number | null = null;
+  const isLossOld = (now: Traffic): boolean => lostAtMs !== null && now.atMs - lostAtMs > maxLossAgeMs;
   return {
+    isLossOld,
     measure: (now) => {
       const loss = measureLoss(usual.history, now);
       lostAtMs = isAnythingLost(loss) ? (lostAtMs ?? now.atMs) : null;
@@ -48,7 +52,7 @@ export function followClientele(usual: UsualTraffic = { history: [] }): Clientel
     },
     learn: (now) => {
       if (lostAtMs === null) usual.history = addTraffic(usual.history, now);
-      else if (now.atMs - lostAtMs > maxLossAgeMs) usual.history = [now];
+      else if (isLossOld(now)) usual.history = [now];
     },
   };
 }

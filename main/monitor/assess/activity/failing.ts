@@ -56,7 +56,7 @@ function hasAnyErrorRisen(span: ActivitySpan, { total }: Calm): boolean {
   const getRate = (of: ActivitySpan, kind: string): number =>
     getCountPerSecond(
       of,
-      listErrors(of).filter((one) => one.kind === kind),
+      (of.failures ?? []).filter((one) => one.kind === kind),
     );
   return listErrors(span).some(({ kind }) => getRate(span, kind) > getRate(total, kind) * noiseFactor);
 }

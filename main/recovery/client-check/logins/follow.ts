@@ -43,7 +43,8 @@ export function followServerLogins(readLog: () => Promise<LogExcerpt>, usual?: U
     measure: (now) => clientele.measure(now),
     judge: async (now, loss, { access, isPortClosed, isReplicationBroken }) => {
       const signs = isPortClosed ? null : await collectSigns({ access, now, loss, isReported, isReplicationBroken });
-      const problem = signs && judgeLogins(signs);
+      const isUnrelated = !isReported && signs?.refusals === null && clientele.isLossOld(now);
+      const problem = signs === null || isUnrelated ? null : judgeLogins(signs);
       isReported = problem !== null;
       if (problem === null && !isPortClosed) clientele.learn(now);
       return problem;

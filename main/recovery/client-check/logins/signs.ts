@@ -19,6 +19,7 @@ export interface LoginPoll {
 }
 
 const recentMs = 30_000;
+const burstMs = 9_000;
 const persistence = { count: 10, times: 4 };
 const keptMs = 4 * recentMs;
 /** Reading a log starts a process on the host, so the pause doubles while nothing is reported. */
@@ -90,7 +91,8 @@ function parseRefusals(
 
 /** A server that has stalled counts the logins that gave up all at once, when it serves again. A refused client keeps trying. */
 function isSingleBurst(refusals: readonly CountedRefusals[], nowMs: number): boolean {
-  return refusals.filter(({ atMs }) => nowMs - atMs < 1.5 * recentMs).length < 2;
+  const recent = refusals.filter(({ atMs }) => nowMs - atMs < 1.5 * recentMs);
+  return (recent.at(-1)?.atMs ?? 0) - (recent[0]?.atMs ?? 0) < burstMs;
 }
 
 /**

@@ -70,7 +70,7 @@ describe("work that a fault has stopped", () => {
     [1, []],
   ])("is read from a reading that spans a doubt and has %d of the usual work", (share, expected) => {
     const { poll } = watch();
-    const doubt = find("db/NoPrimary", "unknown", { mayBeCritical: true });
+    const doubt = { ...noPrimary, level: "unknown" };
     poll({ leader: null, findings: [doubt] }, 7);
     expect(listSeconds(poll({ requests: 20 * share, polls: 8 }))).toEqual(expected);
   });

@@ -57,7 +57,7 @@ describe.each([false, true])("refused logins (only counted: %s)", (isCounted) =>
   it("are a partial outage while another application works", async () => {
     const { poll } = watchLeader({ isCounted });
     await poll(6, { rate: 90, accounts: ["shop", "mail"] });
-    await poll(1, busy, { refusal: wrongPassword("mail") });
+    await poll(2, busy, { refusal: wrongPassword("mail") });
     expect(await poll(8, busy, { refusal: wrongPassword("mail") })).toEqual(["critical some-clients-refused now"]);
   });
 

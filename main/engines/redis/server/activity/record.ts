@@ -35,8 +35,12 @@ export function describeRedisActivity(engine: RedisEngine, servers: readonly Red
     const totals = convertReading(commands, (all) => all.filter(isCounted));
     const own = countOwnCommands(server, servers);
     const recent = omitCalls(listRecentCommands(server).filter(isCounted), own);
-    const ignored = hasStrayCommand(server, servers) ? ignoredErrors : [...ignoredErrors, "READONLY"];
-    const failures = divideByError(server, recent)?.filter(({ kind }) => !ignored.includes(kind)) ?? null;
+    // A client that seeks the master is refused by the replicas all the time.
+    const isSeeking = !hasStrayCommand(server, servers);
+    const failures =
+      divideByError(server, recent)
+        ?.filter(({ kind }) => !ignoredErrors.includes(kind))
+        .map((one) => (one.kind === "READONLY" && isSeeking ? { ...one, mayBeDeliberate: true } : one)) ?? null;
     const unknownCount = countRecentUnknown(server);
     const counters = convertReading(totals, (): RequestCounters => ({
       ...(info !== null && { epoch: info.runId }),
