@@ -24,6 +24,8 @@ export const clientsNotMovedCode = "access/ClientsNotMoved";
 interface Gap extends Pick<FeltTime, "fromMs" | "fromRange"> {
   /** When a fault last accounted for it. Null if none has. */
   readonly explainedAtMs: number | null;
+  /** Set if some other fault of a server began with it. It then counts if the work returns soon. */
+  readonly beganWithFault?: true;
   /** The findings that account for it now. */
   readonly faults: readonly Finding[];
   /** Set while a new leader serves, and the clients of the old one have not arrived. */
@@ -108,7 +110,8 @@ function isOutage(finding: Finding): boolean {
 function noteServed(memory: WorkMemory, work: RatedWork, { leaders }: WorkPoll): WorkMemory {
   const { gap, last } = memory;
   const usual = [...memory.usual, work].slice(-usualSampleCount);
-  const ended = gap?.explainedAtMs == null || last === null ? memory.ended : closeGap(gap, dateEnd(last, work));
+  const wasOutage = gap !== null && (gap.explainedAtMs !== null || gap.beganWithFault === true);
+  const ended = wasOutage && last !== null ? closeGap(gap, dateEnd(last, work)) : memory.ended;
   // The first reading of a new leader includes what it applied as a replica, so it does not show that clients have moved.
   const hasLed = findSuccessor(memory.lastLeaders, leaders) === undefined;
   return { ...memory, usual, leaders: hasLed ? leaders : memory.leaders, gap: null, ended };
@@ -129,9 +132,15 @@ function noteLost(memory: WorkMemory, work: RatedWork, poll: WorkPoll): WorkMemo
   if (member !== undefined) return forgetWork(memory, work.untilMs);
 
   const explainedAtMs = faults.length > 0 || followsOutage ? Math.max(gap.fromMs, poll.foundAtMs) : gap.explainedAtMs;
-  const next = { ...memory, gap: { ...gap, faults, successor: null, explainedAtMs } };
+  const coincidence = poll.findings.some((one) => beganWith(one, gap)) && { beganWithFault: true as const };
+  const next = { ...memory, gap: { ...gap, ...coincidence, faults, successor: null, explainedAtMs } };
   const isOver = work.untilMs > (explainedAtMs === null ? gap.fromMs + reportMs.after : explainedAtMs + retryMs);
   return isOver ? forgetWork(next, explainedAtMs ?? work.untilMs) : next;
+}
+
+function beganWith({ level, subject, expected, firstSeenAt }: Finding, gap: Gap): boolean {
+  const isFault = level === "degraded" && expected === undefined && subject.kind !== "node";
+  return isFault && firstSeenAt >= gap.fromMs - noticeMs.plannedWork && firstSeenAt <= gap.fromMs + noticeMs.fault;
 }
 
 /** A successor may lead beside the old leader for a while, as after a manual failover of Sentinel. */

@@ -82,6 +82,13 @@ describe("work that a fault has stopped", () => {
     expect(listSeconds(poll())).toEqual([[60, 160]]);
   });
 
+  it("counts beside a fault that refuses nobody by itself, but only once the work has returned", () => {
+    const { poll } = watch();
+    const duplicate = find("db/DuplicateServerId", "degraded", { consequences: ["replication-stops now"] });
+    expect(poll({ requests: 0, findings: [duplicate] }, 14).times).toEqual([]);
+    expect(listSeconds(poll())).toEqual([[60, 130]]);
+  });
+
   it("ends with the fault if the clients have given up", () => {
     const { poll } = watch();
     poll({ requests: 0, findings: [full] }, 6);
