@@ -97,8 +97,10 @@ export function noteWork(before: WorkMemory, poll: WorkPoll): WorkMemory {
 }
 
 /** A hung server cannot be read. Its next reading spans the hang, and shows whether it has worked meanwhile. */
-function isStall(work: RatedWork, { gap }: WorkMemory, { findings }: WorkPoll): boolean {
-  const wasSuspected = findings.some((one) => leadsTo(one, "clients-refused now"));
+function isStall(work: RatedWork, { gap }: WorkMemory, { findings, leaders }: WorkPoll): boolean {
+  const isAboutUnreadLeader = ({ level, subject }: Finding): boolean =>
+    level === "unknown" && subject.kind === "member" && leaders.includes(subject.member);
+  const wasSuspected = findings.some((one) => leadsTo(one, "clients-refused now") || isAboutUnreadLeader(one));
   return gap === null && wasSuspected && getLengthMs(work) >= minStallMs && work.share <= maxStallShare;
 }
 

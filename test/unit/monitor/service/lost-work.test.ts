@@ -75,6 +75,15 @@ describe("work that a fault has stopped", () => {
     expect(listSeconds(poll({ requests: 20 * share, polls: 8 }))).toEqual(expected);
   });
 
+  it("is read so for a leader that its peers went on naming, but not for an unread replica", () => {
+    const count = (member) => {
+      const { poll } = watch();
+      poll({ leader: null, findings: [find("db/NotRead", "unknown", { subject: { kind: "member", member } })] }, 4);
+      return poll({ requests: 4, polls: 5 }).times.length;
+    };
+    expect([count("a"), count("b")]).toEqual([1, 0]);
+  });
+
   it("lasts until the clients return, if they do so within two minutes of the fault", () => {
     const { poll } = watch();
     poll({ requests: 0, findings: [full] }, 2);
