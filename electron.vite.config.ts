@@ -17,7 +17,7 @@ const withoutNativeHelpers: Plugin = {
   load: (id) => (id === "\0absent" ? 'throw new Error("not part of this bundle"); export default null' : undefined),
 };
 
-/** The oldest runtime versions that the bundles must support. */
+/** The bundles must also run in the substitute Electron, which the tests use. */
 const node = "node20";
 const chrome = "chrome130";
 

@@ -15,8 +15,6 @@ import { join } from "node:path";
 
 const { env } = process;
 const savedManifest = "package.json.before-pack";
-/** The only library that the build does not bundle, because it loads a native binary. */
-const sqlite = "@photostructure/sqlite";
 
 if (process.argv[2] === "postpack") restoreManifest();
 // npm sets this variable while it prepares a temporary clone of a Git URL.
@@ -71,7 +69,7 @@ function readManifest() {
 }
 
 /**
- * Writes a minimal package.json for distribution, with SQLite as the only dependency. The others are already bundled
+ * Writes a minimal package.json for distribution, without dependencies. They are already bundled
  * into out/main and would add hundreds of megabytes. For a Git URL, npm reads the original package.json, whose
  * `bundleDependencies` prevents their download.
  */
@@ -89,11 +87,7 @@ function writeTrimmedManifest(manifest) {
     "files",
     "engines",
   ];
-  const trimmed = {
-    ...Object.fromEntries(kept.map((key) => [key, manifest[key]])),
-    dependencies: { [sqlite]: manifest.dependencies[sqlite] },
-    bundleDependencies: [sqlite],
-  };
+  const trimmed = Object.fromEntries(kept.map((key) => [key, manifest[key]]));
   writeFileSync("package.json", `${JSON.stringify(trimmed, null, 2)}\n`);
 }
 

@@ -37,7 +37,7 @@ jobs:
           docker run --rm --init --privileged --cgroupns host --shm-size 2g --env CI=true
           --volume /dev:/dev --tmpfs /run:exec,dev,suid --volume /tmp --volume /var/cache/evenkeel-lab
           --volume "$RUNNER_TEMP/micromamba:/usr/local/bin/micromamba:ro"
-          --volume "$PWD:/checkout" --workdir /checkout node:22-bookworm
+          --volume "$PWD:/checkout" --workdir /checkout node:26-bookworm
           sh -ec 'chmod 1777 /tmp; git config --global safe.directory "*"; npm run $0'
           "${{ matrix.part == 'all' && 'test:all' || format('test:matrix {0}', matrix.part) }}"
       - if: always()

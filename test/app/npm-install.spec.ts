@@ -37,17 +37,7 @@ function installGlobally(source: string, ...options: string[]): string {
   const prefix = mkdtempSync(join(directory, "prefix-"));
   run(directory, "npm", "install", "--global", "--prefix", prefix, ...options, source);
   const installed = join(prefix, "lib/node_modules/evenkeel");
-  expect(readdirSync(installed).filter((name) => !/^README/.test(name))).toEqual([
-    "LICENSE",
-    "node_modules",
-    "out",
-    "package.json",
-  ]);
-  expect(readdirSync(join(installed, "node_modules")).filter((name) => !name.startsWith("."))).toEqual([
-    "@photostructure",
-    "node-addon-api",
-    "node-gyp-build",
-  ]);
+  expect(readdirSync(installed).filter((name) => !/^README/.test(name))).toEqual(["LICENSE", "out", "package.json"]);
   expect(readdirSync(join(installed, "out"))).toEqual(["main"]);
   expect(readFileSync(join(installed, "out/main/THIRD-PARTY-NOTICES.md"), "utf8")).toContain("\n## ssh2 - ");
   return join(prefix, "bin/evenkeel");

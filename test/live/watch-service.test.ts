@@ -11,12 +11,7 @@ const patient = { timeout: 180_000, interval: 1_000 };
 async function installEvenkeel(lab: Lab): Promise<void> {
   if (!existsSync("out/main/cli.cjs")) execFileSync("npm", ["run", "build"], { stdio: "ignore" });
   const root = `/proc/${findInitProcess(lab.record, lab.host("watcher")).pid}/root`;
-  for (const path of [
-    "out/main",
-    "node_modules/@photostructure/sqlite",
-    "node_modules/node-gyp-build",
-    "packaging/monitoring",
-  ])
+  for (const path of ["out/main", "packaging/monitoring"])
     cpSync(path, `${root}/opt/evenkeel/${path}`, { recursive: true });
   cpSync(process.execPath, `${root}/opt/evenkeel/node`);
   cpSync("packaging/evenkeel-watch.service", `${root}/etc/systemd/system/evenkeel-watch.service`);

@@ -280,14 +280,12 @@ export async function runAllCleanups(mends: (() => Promise<unknown>)[]): Promise
  * host is unreachable is included anyway, because either may be detected first.
  */
 export function summarizeFindings(assessment: Assessment): readonly string[] {
-  return (
-    assessment.findings
-      .filter(({ explainedBy }) => explainedBy === null || explainedBy.startsWith("linux/"))
-      // The lab's hosts share one machine with other work, and one slow period is reported for 15 minutes.
-      .filter(({ code }) => code !== "etcd/PeersSlow")
-      .map(({ code, level }) => `${level} ${code}`)
-      .sort()
-  );
+  return assessment.findings
+    .filter(({ explainedBy }) => explainedBy === null || explainedBy.startsWith("linux/"))
+    // The lab's hosts share one machine with other work, and one slow period is reported for 15 minutes.
+    .filter(({ code }) => code !== "etcd/PeersSlow")
+    .map(({ code, level }) => `${level} ${code}`)
+    .sort();
 }
 
 /** Returns the targets that the action can currently be run on. */

@@ -50,21 +50,7 @@ async function installWithAddresses() {
 }
 
 async function runCleanInstall(cwd) {
-  const npm = spawn(...buildNpmCommand(["ci", "--ignore-scripts", "--prefer-offline"]), {
-    cwd,
-    stdio: ["inherit", "inherit", "pipe"],
-  });
-  const [chunks, [status]] = await Promise.all([npm.stderr.toArray(), once(npm, "close")]);
-  process.stderr.write(condenseEngineWarnings(Buffer.concat(chunks).toString()));
+  const npm = spawn(...buildNpmCommand(["ci", "--ignore-scripts", "--prefer-offline"]), { cwd, stdio: "inherit" });
+  const [status] = await once(npm, "close");
   return status;
-}
-
-// These packages have no usable version for Node 20 (see docs/development/release.md). npm prints five lines per package, such as:
-// npm warn EBADENGINE   package: 'electron@45.4.1',
-function condenseEngineWarnings(output) {
-  const names = [...output.matchAll(/EBADENGINE +package: '(.+)@/g)].map(([, name]) => name);
-  if (names.length === 0 || !names.every((name) => /^(@?electron\b|node-abi$|@photostructure\/sqlite$)/.test(name)))
-    return output;
-  const note = `The SQLite binding and Electron's tools declare Node 22, and this is ${process.version}; see docs/install.md.\n`;
-  return output.replaceAll(/^npm warn EBADENGINE.*\n/gim, "") + note;
 }

@@ -2,11 +2,10 @@ import nodeModule from "node:module";
 import { join } from "node:path";
 
 /**
- * Makes Node 22.8 and later keep the compiled chunks for the next command. Node does without the cache if it cannot
+ * Makes Node keep the compiled chunks for the next command. Node does without the cache if it cannot
  * write there. Its default directory is under /tmp, where another account could plant code, so this uses the account's own.
  */
 export function enableCompileCache({ LOCALAPPDATA, XDG_CACHE_HOME, HOME }: NodeJS.ProcessEnv): void {
   const caches = LOCALAPPDATA || XDG_CACHE_HOME || (HOME && join(HOME, ".cache"));
-  const { enableCompileCache: enable } = nodeModule as { enableCompileCache?: (directory: string) => unknown };
-  if (caches) enable?.(join(caches, "evenkeel"));
+  if (caches) nodeModule.enableCompileCache(join(caches, "evenkeel"));
 }

@@ -13,7 +13,13 @@ interface Cipher {
   readonly decrypt: (encrypted: Buffer) => Promise<string>;
 }
 
-/** Electron 42 added the asynchronous calls, and 46 removes the others. Both read the same data. */
+interface SynchronousStorage {
+  isEncryptionAvailable(): boolean;
+  encryptString(plain: string): Buffer;
+  decryptString(encrypted: Buffer): string;
+}
+
+/** Electron 42 added the asynchronous calls, and 46 removed the others. Both read the same data. */
 function chooseCipher(storage: SafeStorage): Cipher {
   if (Reflect.has(storage, "encryptStringAsync"))
     return {
@@ -21,13 +27,13 @@ function chooseCipher(storage: SafeStorage): Cipher {
       encrypt: (plain) => storage.encryptStringAsync(plain),
       decrypt: async (encrypted) => (await storage.decryptStringAsync(encrypted)).result,
     };
-  /* oxlint-disable typescript/no-deprecated -- the Electron version that the tests run has no asynchronous calls */
+  // The Electron that the tests run has no asynchronous calls.
+  const older = storage as SafeStorage & SynchronousStorage;
   return {
-    isAvailable: () => Promise.resolve(storage.isEncryptionAvailable()),
-    encrypt: (plain) => Promise.resolve(storage.encryptString(plain)),
-    decrypt: (encrypted) => Promise.resolve(storage.decryptString(encrypted)),
+    isAvailable: () => Promise.resolve(older.isEncryptionAvailable()),
+    encrypt: (plain) => Promise.resolve(older.encryptString(plain)),
+    decrypt: (encrypted) => Promise.resolve(older.decryptString(encrypted)),
   };
-  /* oxlint-enable typescript/no-deprecated */
 }
 
 /** Returns whether safeStorage provides real encryption on this system. Must not be called before the app is ready. */

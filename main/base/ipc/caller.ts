@@ -11,19 +11,14 @@ export interface RequestCaller extends ClientIdentity {
 }
 
 const storage = new AsyncLocalStorage<{ caller: RequestCaller | null }>();
-let callerCount = 0;
 
 /** A timer that the request starts inherits its context, so the caller is removed when the request ends. */
 export async function runAsCaller<T>(caller: RequestCaller | null, work: () => Promise<T>): Promise<T> {
   const slot = { caller };
-  if (caller === null) return callerCount === 0 ? work() : storage.run(slot, work);
-  callerCount += 1;
   try {
     return await storage.run(slot, work);
   } finally {
     slot.caller = null;
-    // Before Node 24, an enabled storage runs hooks for every promise of every poll.
-    if ((callerCount -= 1) === 0) storage.disable();
   }
 }
 

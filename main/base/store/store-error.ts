@@ -5,7 +5,6 @@ export type StoreErrorKind =
   | "unwritable"
   | "in-use"
   | "newer"
-  | "no-sqlite"
   | "upgrade-blocked"
   | "upgrade-no-space"
   | "upgrade-failed"

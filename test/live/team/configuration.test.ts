@@ -21,10 +21,8 @@ const getRoot = (lab, host) => `/proc/${findInitProcess(lab.record, lab.host(hos
 /** `npm pack` has its own test, and would rebuild the files that other tests run. */
 function packBuild(directory) {
   const { name, version, bin } = JSON.parse(readFileSync("package.json", "utf8"));
-  const manifest = { name, version, bin, dependencies: { "@photostructure/sqlite": "*" }, bundleDependencies: true };
-  for (const path of ["out/main", ...["@photostructure/sqlite", "node-gyp-build"].map((one) => `node_modules/${one}`)])
-    cpSync(path, join(directory, "package", path), { recursive: true });
-  writeFileSync(join(directory, "package/package.json"), JSON.stringify(manifest));
+  cpSync("out/main", join(directory, "package/out/main"), { recursive: true });
+  writeFileSync(join(directory, "package/package.json"), JSON.stringify({ name, version, bin }));
   execFileSync("tar", ["-cf", "evenkeel.tgz", "package"], { cwd: directory });
 }
 

@@ -6,8 +6,7 @@ const groupByLogin = { ada: "evenkeel-admin", olga: "evenkeel-operate", vic: "ev
 /** Installs the build as a team's service on a lab host, with a login for each role. */
 export async function installServer(lab, host) {
   const root = `/proc/${findInitProcess(lab.record, lab.host(host)).pid}/root`;
-  for (const path of ["out/main", "node_modules/@photostructure/sqlite", "node_modules/node-gyp-build"])
-    cpSync(path, `${root}/opt/evenkeel/${path}`, { recursive: true });
+  cpSync("out/main", `${root}/opt/evenkeel/out/main`, { recursive: true });
   cpSync(process.execPath, `${root}/opt/evenkeel/node`);
   const { publicKey } = JSON.parse(
     await lab.run(host, "/opt/evenkeel/node /opt/evenkeel/out/main/cli.cjs install-service --json"),

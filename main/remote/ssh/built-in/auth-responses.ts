@@ -3,7 +3,7 @@ import type { AuthenticationType, Client } from "ssh2";
 type ProtocolHandler = (protocol: unknown, ...args: readonly unknown[]) => void;
 
 /**
- * Intercepts SSH authentication responses to get two details that ssh2 1.17.0 hides: the partial success of an agent
+ * Intercepts SSH authentication responses to get two details that ssh2 2.0.0 hides: the partial success of an agent
  * key, and the text of PAM messages that contain no prompt.
  */
 export function interceptAuthResponses(

@@ -13,7 +13,7 @@ interface PacketWriter {
 }
 
 /**
- * Patches an ssh2 client so that it can log in with a user certificate. ssh2 1.17.0 (`authPK`) puts the certificate
+ * Patches an ssh2 client so that it can log in with a user certificate. ssh2 2.0.0 (`authPK`) puts the certificate
  * type in the signature, but OpenSSH expects the plain key type, so that packet is rewritten before encryption. Call
  * this after the handshake, because ssh2 switches to a new packet writer then.
  */

@@ -77,7 +77,7 @@ async function sendAgentRequest(socketPath: string, message: Buffer, limitMs: nu
     const timer = setTimeout(() => fail("ssh/agent.silent"), limitMs);
     socket.on("error", (error) => fail(error.message));
     socket.on("close", () => fail("ssh/agent.closed"));
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < 4) return;
       const length = received.readUInt32BE(0);

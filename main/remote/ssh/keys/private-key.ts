@@ -1,4 +1,4 @@
-import { createPrivateKey, createPublicKey, sign as signWith, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPrivateKey, createPublicKey, sign as signWith, type KeyObject, type webcrypto } from "node:crypto";
 import { getKeyType } from "./public-key";
 import { encodeMpint, encodeSshString, stripLeadingZeros } from "./wire-format";
 
@@ -119,7 +119,7 @@ export function createEcdsaKey(curveName: string, point: Buffer, scalar: Buffer)
   });
 }
 
-function importJwk(jwk: JsonWebKey): PrivateKey | null {
+function importJwk(jwk: webcrypto.JsonWebKey): PrivateKey | null {
   return toPrivateKey(createPrivateKey({ key: jwk, format: "jwk" }));
 }
 

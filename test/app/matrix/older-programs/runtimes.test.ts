@@ -1,5 +1,4 @@
-// Runs the built command line and the store's tests on the supported versions of Node, and on RHEL 8's C library. Both come
-// from conda-forge, and stay in .cache/runtimes.
+// Runs the built command line on RHEL 8's C library. That and Node come from conda-forge, and stay in .cache/runtimes.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +13,6 @@ import { getRedisServerPath, startRedis } from "../../../../tools/lab/redis-proc
 import { writeRecord } from "../../../../tools/lab/saved-state";
 
 const run = promisify(execFile);
-const versions = [22, 24, 26];
 const hasMicromamba = (process.env.PATH ?? "").split(":").some((one) => existsSync(join(one, "micromamba")));
 const canRun = process.platform === "linux" && process.arch === "x64" && hasMicromamba && getRedisServerPath() !== null;
 
@@ -36,13 +34,6 @@ async function findOnRhel8(version: number): Promise<string[]> {
     `${libraries}:${node}/lib`,
     join(node, "bin/node"),
   ];
-}
-
-/** Evenkeel then falls back on the binding, as on Node 20. */
-const withoutOwnSqlite = "--no-experimental-sqlite";
-
-async function findWithBinding(): Promise<string[]> {
-  return [join(await install("nodejs", 22), "bin/node"), withoutOwnSqlite];
 }
 
 describe.runIf(canRun)("other runtimes", () => {
@@ -98,30 +89,9 @@ describe.runIf(canRun)("other runtimes", () => {
     return JSON.parse(readFileSync(path, "utf8")).report.period.watchedMs;
   }
 
-  it.each(versions)("Node %i keeps a history on glibc 2.28, and shares it with the binding", async (version) => {
-    const [rhel8, withBinding, data] = [await findOnRhel8(version), await findWithBinding(), createData()];
+  it("keeps a history on glibc 2.28", async () => {
+    const [rhel8, data] = [await findOnRhel8(26), createData()];
     expect(await watch(rhel8, data)).toBe("");
-    const firstMs = await readWatchedMs(withBinding, data);
-    expect(firstMs).toBeGreaterThan(0);
-    expect(await watch(withBinding, data)).toBe("");
-    expect(await readWatchedMs(rhel8, data)).toBeGreaterThan(firstMs);
-  });
-
-  it("names the runtime, not the disk, if no SQLite can be loaded", async () => {
-    const [runtime, data] = [[...(await findOnRhel8(22)), withoutOwnSqlite], createData()];
-    await watch(runtime, data);
-    const { stdout, stderr } = await start(runtime, data, "incidents").ended;
-    expect(stdout + stderr).toMatch(/GLIBC_2\.29.*Node\.js\s+22\.16\s+or\s+later/s);
-    expect(stdout + stderr).not.toContain("disk space");
-  });
-
-  it.each(versions)("the store's tests pass on Node %i", { timeout: 600_000 }, async (version) => {
-    const node = join(await install("nodejs", version), "bin/node");
-    const files = ["metrics", "metric-archive", "events", "assessments"].map(
-      (name) => `test/unit/base/store/${name}.test.ts`,
-    );
-    const argv = ["node_modules/vitest/vitest.mjs", "run", "--maxWorkers", "1", ...files];
-    const env = { PATH: process.env.PATH, HOME: directory, NO_COLOR: "1", VITE_CONFIG_NATIVE_IGNORE_WARNING: "true" };
-    expect((await run(node, argv, { env })).stdout).toMatch(/Test Files +4 passed \(4\)/);
+    expect(await readWatchedMs(rhel8, data)).toBeGreaterThan(0);
   });
 });

@@ -40,7 +40,8 @@ export function describeRedisActivity(engine: RedisEngine, servers: readonly Red
     const failures =
       divideByError(server, recent)
         ?.filter(({ kind }) => !ignoredErrors.includes(kind))
-        .map((one) => (one.kind === "READONLY" && isSeeking ? { ...one, mayBeDeliberate: true } : one)) ?? null;
+        .map((one) => (one.kind === "READONLY" && isSeeking ? { ...one, mayBeDeliberate: true as const } : one)) ??
+      null;
     const unknownCount = countRecentUnknown(server);
     const counters = convertReading(totals, (): RequestCounters => ({
       ...(info !== null && { epoch: info.runId }),
