@@ -30,7 +30,7 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 300_000,
     // Transforming the engines takes longer than most test files run.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new SummaryLineReporter()],

@@ -34,10 +34,16 @@ export const MetricValueText = memo(function MetricValueText({
     );
   }
   const reason = translateMessage(figure.reason);
+  const text = figure.state === "missing" ? t("ui/missing") : "–";
   return (
     <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
-      <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
-        {figure.state === "missing" ? t("ui/missing") : "–"}
+      <button
+        type="button"
+        className={`figure ${figure.state}`}
+        onClick={open}
+        aria-label={text + t("ui/colon") + reason}
+      >
+        {text}
       </button>
     </Tooltip>
   );

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { findPageContent } from "../../tools/demo/navigation";
 import { saveScreenshot } from "./launch";
 import { tabTo } from "./keyboard";
 import { findServers } from "./reading";

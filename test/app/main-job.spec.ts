@@ -123,7 +123,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
 
 test("shows the impact of stopping a host and the action that hands over its role", detail, async () => {
   const { page } = world();
-  await page.getByRole("button", { name: "Impact of stopping keel-2" }).click();
+  await page.getByRole("button", { name: "Maintenance of keel-2" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
   await expect(page.getByRole("region", { name: "This host" })).toContainText(/Address.*Highest disk usage\d+/);
   await expect(page.getByRole("region", { name: "What runs here" })).toContainText("demo");

@@ -38,7 +38,7 @@ test(
       await expect(page.getByText(/^The failover candidate (?:currently has no|is up to)/)).toBeVisible(patient);
       await saveScreenshot(page, "readiness");
       await openPage(page, "Servers");
-      await page.getByRole("button", { name: "Impact of stopping p1" }).click();
+      await page.getByRole("button", { name: "Maintenance of p1" }).click();
       const press = (name) => page.getByRole("button", { name, exact: true }).click(patient);
       const check = (name) => checkAllAppearances(page, name);
       await press("Take out of service…");

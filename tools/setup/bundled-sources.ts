@@ -23,7 +23,7 @@ export function bundleSources(importerDirectories: readonly string[]): Plugin {
   return {
     name: "bundle-sources",
     enforce: "pre",
-    configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
+    configureVitest({ defineCacheKeyGenerator: defineCacheKey }) {
       // A cached replacement could name an outdated bundle.
       defineCacheKey(({ id }) => (isBundled(relative(".", id)) ? false : undefined));
     },

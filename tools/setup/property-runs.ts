@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** `npm run test:all` sets this. Property tests then run at full length, from a new seed each time. */
 const isLongRun = process.env.EVENKEEL_LONG_RUNS === "true";

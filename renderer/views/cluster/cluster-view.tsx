@@ -244,7 +244,7 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
     <NeedsRole request="cluster:set-environment">
       <Menu position="bottom-start">
         <Menu.Target>
-          <button type="button" data-control="environment" className="plain-button" aria-label={t("ui/environment")}>
+          <button type="button" data-control="environment" className="plain-button" title={t("ui/environment")}>
             {environment === null ? (
               <span className="tag">
                 {t("ui/environment")} <IconChevronDown size={10} aria-hidden />

@@ -101,7 +101,7 @@ function AnswerCell({ cluster, answer, fixNumber, select }: AnswerCellProps): Re
       data-control={`${question} ${cluster.clusterId}`}
       data-mark={mark}
       data-level={mark}
-      aria-label={`${t(`readiness/question.${question}`)} ${t(`ui/readiness.mark.${mark}`)}: ${summary}`}
+      aria-label={`${t(`readiness/question.${question}`)} ${t(`ui/readiness.mark.${mark}`)}: ${summary} ${fixNumber > 0 ? fixNumber : ""}`.trim()}
       onClick={() => select({ clusterId: cluster.clusterId, question })}
     >
       <AnswerIcon mark={mark} />

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import {
@@ -317,7 +317,7 @@ describe.skipIf(!hasAnsible)("inventory parsing compared with ansible-inventory"
     async () => {
       let taken = 0;
       await fc.assert(
-        fc.asyncProperty(iniFile, folderFiles, async (text, files) => {
+        fc.property(iniFile, folderFiles, async (text, files) => {
           if (await compare("hosts", text, files, readAnsibleIni)) taken += 1;
         }),
         known,
@@ -333,7 +333,7 @@ describe.skipIf(!hasAnsible)("inventory parsing compared with ansible-inventory"
     async () => {
       let taken = 0;
       await fc.assert(
-        fc.asyncProperty(yamlFile, folderFiles, async (text, files) => {
+        fc.property(yamlFile, folderFiles, async (text, files) => {
           if (await compare("hosts.yml", text, files, readAnsibleYaml)) taken += 1;
         }),
         { ...known, examples: [[insideAndBelowUngrouped, {}]] },

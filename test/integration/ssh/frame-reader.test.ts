@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FrameReader } from "../../../main/remote/ssh/shell/frame-reader";
 
 const nonce = "0123456789abcdef0123456789abcdef";
 
 describe("FrameReader", () => {
-  it("returns exactly the bytes between the markers, regardless of chunking and preceding noise", () => {
-    fc.assert(
+  it("returns exactly the bytes between the markers, regardless of chunking and preceding noise", async () => {
+    await fc.assert(
       fc.property(
         fc.string(),
         fc.string(),

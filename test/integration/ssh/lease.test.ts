@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { createSshLeaseClient } from "../../../main/recovery/runner/execute/perform-lease";
 import { quoteShellArgs } from "../../../main/remote/ssh/quote";
@@ -75,7 +75,7 @@ describe("a host's lease", () => {
     const shorten = (text) => [...text].slice(0, 40).join("").replaceAll("\n", " ").toWellFormed();
     const name = fc.oneof(awkwardText, fc.constant("😀".repeat(50))).filter((text) => text !== "");
     await fc.assert(
-      fc.asyncProperty(name, name, name, async (operator, desktop, cluster) => {
+      fc.property(name, name, name, async (operator, desktop, cluster) => {
         const [id, own] = [randomUUID(), { runId: randomUUID(), action: "a".repeat(80) }];
         const holder = { ...own, operator, desktop, cluster };
         const [taken, seen] = [await ask("a", "take", id, holder), await ask("a", "take", "rival", holder)];

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { quoteShellArgs } from "../../../main/remote/ssh/quote";
 
 const count = Number(process.env.EVENKEEL_QUOTE_CASES ?? 5_000);
 
-it(`passes ${count} arbitrary strings through a real sh byte for byte`, () => {
+it(`passes ${count} arbitrary strings through a real sh byte for byte`, async () => {
   const hostile = ["", "-n", "it's", "$HOME", "`id`", "a\nb", "\\", "!", "'; touch x; #", "\u{1F600}", "\u0001", "* ?"];
-  const words = [...hostile, ...fc.sample(fc.string({ unit: "binary" }), count)].map((word) =>
+  const words = [...hostile, ...(await fc.sample(fc.string({ unit: "binary" }), { numRuns: count }))].map((word) =>
     Buffer.from(word.replaceAll("\0", "")).toString("utf8"),
   );
   const script = words.map((word) => `printf '%s\\0' ${quoteShellArgs([word])}\n`).join("");

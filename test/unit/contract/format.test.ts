@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatValueWithUnit, placeholderFormatters } from "../../../contract/i18n/format";
 import { metricUnitSchema } from "../../../contract/model/metric";
@@ -41,13 +41,13 @@ it.each([
   expect(formatValueWithUnit(value, unit, "zh-CN")).toBe(zh);
 });
 
-it("formats every possible number as short text", () => {
+it("formats every possible number as short text", async () => {
   const number = fc.oneof(
     fc.double(),
     fc.integer(),
     fc.constantFrom(0, -0, 8.64e15 + 1, Number.MAX_VALUE, Number.MIN_VALUE),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(number, fc.constantFrom("en" as const, "zh-CN" as const), (value, language) => {
       const reported = [
         ...metricUnitSchema.options.map((unit) => formatValueWithUnit(value, unit, language)),

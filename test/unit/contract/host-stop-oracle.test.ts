@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { predictStop } from "../../support/host-stop";
@@ -42,10 +42,10 @@ const placings = engines
     }),
   );
 
-it("the impact of stopping each host of a generated fleet matches a count of the remaining servers", () => {
+it("the impact of stopping each host of a generated fleet matches a count of the remaining servers", async () => {
   const hosts = ["a", "b", "c"];
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.constantFrom(...hosts)), (chosen) => {
+  await fc.assert(
+    fc.property(fc.iterator(fc.constantFrom(...hosts), { minLength: Infinity }), (chosen) => {
       const fleet = placings.map((placed) => placed(() => String(chosen.next().value)));
       for (const host of hosts) {
         const counted = fleet

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostMonitoringEngine } from "../../../main/engines/registry";
 import { engines } from "../../../tools/setup/all-engines";
@@ -55,7 +55,7 @@ function changed(text: string, by: readonly Change[]): string {
 describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.id, engine })))(
   "$id",
   ({ id, engine }) => {
-    it("parses any mutated recording to a value, a failure reason or a ParseError", () => {
+    it("parses any mutated recording to a value, a failure reason or a ParseError", async () => {
       // Uses one recording per probe, from the first case that has the probe.
       const recorded = new Map<string, { readonly raw: string; readonly parse: (text: string) => unknown }>();
       for (const name of listCaseNames(id))
@@ -74,7 +74,7 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
           });
       expect(recorded.size).toBeGreaterThan(0);
       for (const [probe, { raw, parse }] of recorded)
-        fc.assert(
+        await fc.assert(
           fc.property(changes, (by) => {
             try {
               parse(changed(raw, by));
@@ -113,8 +113,8 @@ describe("the Redis reply reader", () => {
   };
   const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 8 });
 
-  it("returns each reply complete, regardless of where the stream is split", () => {
-    fc.assert(
+  it("returns each reply complete, regardless of where the stream is split", async () => {
+    await fc.assert(
       fc.property(fc.array(reply, { maxLength: 4 }), cuts, (replies, at) => {
         const read: RedisReply[] = [];
         const take = createRespParser((one) => read.push(one));
@@ -125,8 +125,8 @@ describe("the Redis reply reader", () => {
     );
   });
 
-  it("never buffers more data than it received", () => {
-    fc.assert(
+  it("never buffers more data than it received", async () => {
+    await fc.assert(
       fc.property(reply, changes, cuts, (one, by, at) => {
         const bytes = Buffer.from(changed(encode(one).repeat(20), by));
         let given = 0;

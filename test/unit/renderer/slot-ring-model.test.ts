@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { buildSlotRing } from "../../../renderer/components/topology/slot-ring-model";
@@ -14,8 +14,8 @@ const map = (owners: SlotMap["owners"], marks: SlotMap["marks"] = []): SlotMap =
 });
 
 describe("the slot ring", () => {
-  it("draws every owner and range, and counts slots from the range bounds", () => {
-    fc.assert(
+  it("draws every owner and range, and counts slots from the range bounds", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(16383), fc.nat(16383)), { minLength: 1, maxLength: 40 }), (pairs) => {
         const ranges = pairs.map(([one, other]) => ({ from: Math.min(one, other), to: Math.max(one, other) }));
         const { owners } = buildSlotRing(map([{ owner: "one", ranges }]));

@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findMachineFiles } from "../../../tools/setup/test-files";
 import { findArea, findAreaRule, listAffectedAreas } from "../../../tools/setup/tiers/areas";
@@ -91,9 +91,9 @@ describe("the selection", () => {
     expect(select(["README.md"], all, "always")).toHaveLength(3 * engines.length);
   });
 
-  it("gains no test of another engine when one engine changes and gets new tests", () => {
+  it("gains no test of another engine when one engine changes and gets new tests", async () => {
     const paths = fc.subarray([...engines.map(getSource), "package.json", installed[0]!.file]);
-    fc.assert(
+    await fc.assert(
       fc.property(paths, fc.constantFrom(...engines), fc.nat(30), (changed, engine, count) => {
         const before = select(changed);
         const added = defineFile(`${engine}-new`, engine, listRows(count), ["core"]);

@@ -224,8 +224,8 @@ describe("core startup", () => {
   });
 
   it.each([
-    ["en", "state.sqlite cannot be read"],
-    ["zh-CN", "EVENKEEL UNKNOWN - 无法读取"],
+    ["en", "EVENKEEL UNKNOWN - Evenkeel cannot use the data directory"],
+    ["zh-CN", "EVENKEEL UNKNOWN - Evenkeel 无法使用数据目录"],
   ])("the command line prints the startup error on its first line: %s", async (language, first) => {
     const data = join(directory, "ssh_config", "below-a-file");
     const { code, out, err } = await evenkeel("check", "etcd", "--data", data, "--language", language);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { requestNames } from "../../../../contract/ipc/channel-names";
 import { parseOrigin, validateIpcRequest } from "../../../../main/app/electron/validate-request";
@@ -32,7 +32,7 @@ describe("a request to the core", () => {
     expect(validateIpcRequest(origin, { ...window, isWindow: false }, "fleet:read", undefined)).not.toBeNull();
   });
 
-  it("is rejected with a short message, regardless of its content or sender", () => {
+  it("is rejected with a short message, regardless of its content or sender", async () => {
     const name = fc.oneof(fc.constantFrom(...requestNames, "__proto__", "constructor", "toString"), fc.anything());
     const inner = fc.dictionary(
       fc.constantFrom("clusterId", "planId", "login", "answer", "name", "change", "__proto__", "then"),
@@ -40,7 +40,7 @@ describe("a request to the core", () => {
     );
     const argument = fc.oneof(inner, fc.anything(), fc.string({ minLength: 1_000, maxLength: 5_000 }));
     const url = fc.oneof(fc.constant(window.url), fc.webUrl(), fc.string());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), url, name, argument, (isWindow, from, asked, given) => {
         const failure = validateIpcRequest(origin, { isWindow, url: from }, asked, given);
         const isOurs = isWindow && parseOrigin(from) === origin;

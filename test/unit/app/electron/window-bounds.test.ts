@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { restoreWindowBounds } from "../../../../main/app/electron/window-bounds";
 
@@ -34,8 +34,8 @@ describe("the restored window", () => {
     });
   });
 
-  it("has valid bounds for any saved value", () => {
-    fc.assert(
+  it("has valid bounds for any saved value", async () => {
+    await fc.assert(
       fc.property(fc.anything(), (anything) => {
         const { width, height } = restoreWindowBounds(anything, screens);
         return width >= 900 && height >= 600;

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it, vi } from "vitest";
 import { maxSharedTextLength } from "../../../../contract/logic/shared-text";
 import { escapeInvisibleChars } from "../../../../contract/logic/escape-invisible";
@@ -55,7 +55,7 @@ it("reads back every record", async () => {
   const [writer, reader] = [open(), open()];
   for (const [kind, type] of types)
     await fc.assert(
-      fc.asyncProperty(arbitraryOf(typeof type.schema === "function" ? type.schema() : type.schema), async (value) => {
+      fc.property(arbitraryOf(typeof type.schema === "function" ? type.schema() : type.schema), async (value) => {
         const written = await writer.openRecords(type).update("", () => value ?? null);
         expect([kind, asJson(reader.openRecords(type).find(""))]).toEqual([kind, asJson(written)]);
       }),
@@ -69,7 +69,7 @@ it("reads back every audit log", async () => {
   const schemas = new Map(vi.mocked(openAuditLog).mock.calls.map(([path, schema]) => [basename(path), schema]));
   expect([...schemas.keys()]).toEqual(expect.arrayContaining(["changes.log", "by-itself.log", "host-keys.log"]));
   for (const [name, schema] of schemas)
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryOf(schema), (record) => {
         const log = openAuditLog(makePath(name), schema);
         log.append(record);
@@ -83,8 +83,8 @@ it("reads back every audit log", async () => {
 const facts = fc.record({ text: awkwardText, rate: fc.constantFrom(0.5, Number.NaN, Infinity) });
 const toStoredFacts = ({ text, rate }) => ({ text, rate: Number.isFinite(rate) ? rate : String(rate) });
 
-it("reads back every run, and refuses one that would block the journal", () => {
-  fc.assert(
+it("reads back every run, and refuses one that would block the journal", async () => {
+  await fc.assert(
     fc.property(arbitraryOf(runRecordSchema), facts, (run, given) => {
       const path = makePath("journal.log");
       const journal = openJournal(path, systemClock);
@@ -101,7 +101,7 @@ it("reads back every run, and refuses one that would block the journal", () => {
 
 it("reads back every finding from both histories", async () => {
   await fc.assert(
-    fc.asyncProperty(facts, async (given) => {
+    fc.property(facts, async (given) => {
       const options = () => ({ path: makePath("history.sqlite"), nowMs: () => 1_000, maxBytes: 2 ** 24 });
       const [events, known] = [
         openHistoryStore(createEventHistoryStore, options()),
@@ -122,7 +122,7 @@ it("reads back every finding from both histories", async () => {
 it("reads back every metric sample, and leaves a gap for a value that is no finite number", async () => {
   const value = fc.oneof(fc.double(), fc.constantFrom(Number.NaN, Infinity, -Infinity));
   await fc.assert(
-    fc.asyncProperty(awkwardText, awkwardText, value, async (clusterId, member, given) => {
+    fc.property(awkwardText, awkwardText, value, async (clusterId, member, given) => {
       const open = () => openHistoryStore(createMetricHistoryStore, { path, nowMs: () => 20_000, maxBytes: 2 ** 24 });
       const path = makePath("history.sqlite");
       const [writer, reader] = [open(), open()];
@@ -156,7 +156,7 @@ const readRecord = (line) => parseFactListing(`trusted ${line}end`).trusted[0];
 
 it("reads back every shared record, and the one that closes it, within the limit of their texts", async () => {
   await fc.assert(
-    fc.asyncProperty(arbitraryOf(hostFactSchema), async ({ key, content, operator }) => {
+    fc.property(arbitraryOf(hostFactSchema), async ({ key, content, operator }) => {
       const opened = await publish({ key, content }, operator);
       const closed = await publish(closeFact(readRecord(opened)), operator);
       expect([readRecord(opened), readRecord(closed)]).toEqual([JSON.parse(opened), JSON.parse(closed)]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   findNodesNeededForAvailability,
@@ -55,8 +55,8 @@ function choices<T>(from: readonly T[], count: number): readonly (readonly T[])[
 }
 
 describe("the ring", () => {
-  it("recorded: cassandra / E: node and rack failure tolerance matches trying every combination of failures", () => {
-    fc.assert(
+  it("recorded: cassandra / E: node and rack failure tolerance matches trying every combination of failures", async () => {
+    await fc.assert(
       fc.property(
         rings,
         replications,
@@ -91,8 +91,8 @@ describe("the ring", () => {
     );
   });
 
-  it("the nodes required to serve the currently available rows match removing each node in turn", () => {
-    fc.assert(
+  it("the nodes required to serve the currently available rows match removing each node in turn", async () => {
+    await fc.assert(
       fc.property(
         rings,
         replications,
@@ -118,8 +118,8 @@ describe("the ring", () => {
     );
   });
 
-  it("places as many replicas as the nodes allow, across as many racks as possible", () => {
-    fc.assert(
+  it("places as many replicas as the nodes allow, across as many racks as possible", async () => {
+    await fc.assert(
       fc.property(rings, fc.integer({ min: 1, max: 5 }), (ring, copies) => {
         const own = ring.nodes.filter(({ dataCentre }) => dataCentre === "dc1");
         const racks = new Set(own.map(({ rack }) => rack)).size;
@@ -167,8 +167,8 @@ describe("the repair history", () => {
 });
 
 describe("a node that leaves the ring", () => {
-  it("streams exactly the ranges whose replicas change, to the nodes that did not have them", () => {
-    fc.assert(
+  it("streams exactly the ranges whose replicas change, to the nodes that did not have them", async () => {
+    await fc.assert(
       fc.property(rings, replications, (ring, replication) => {
         const replicas = computeReplicas(ring, replication);
         const ringMembers = ring.nodes.map((details) => ({ details, name: details.hostId }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chooseLength } from "../../../../tools/setup/property-runs";
 import { postgresqlModel } from "./postgresql-model";
@@ -12,7 +12,7 @@ describe.each([
   it("keep one leader, lose only announced writes, and are verified or green only if a client can write", async () => {
     const lines = [];
     await fc.assert(
-      fc.asyncProperty(fc.noBias(model.configuration), drawRounds(model), async (configuration, rounds) => {
+      fc.property(fc.noBias(model.configuration), drawRounds(model), async (configuration, rounds) => {
         const { log, violations } = await simulate(model, configuration, rounds);
         expect(violations, log.join("\n")).toEqual([]);
         lines.push(...log);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseConninfo } from "../../../../main/engines/postgresql/replication/conninfo";
 import { listNamedMembers } from "./ledger";
 import { engine, readServer } from "./postgresql-readings";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { listNamedMembers } from "./ledger";
 import { countGoodReplicas, engine, quorum, readMember } from "./sentinel-readings";
 

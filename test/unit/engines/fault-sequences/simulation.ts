@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createMessage } from "../../../../contract/i18n/message";
 import { pollClusterMembers } from "../../../../main/fleet/inventory/gather";
 import { RecoveryError } from "../../../../main/recovery/runner/recovery-error";

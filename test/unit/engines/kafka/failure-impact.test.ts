@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
 import {
@@ -70,8 +70,8 @@ function tried(
   );
 }
 
-it("recorded: kafka / E: the predicted impact of stopping each broker matches a simulation on generated clusters", () => {
-  fc.assert(
+it("recorded: kafka / E: the predicted impact of stopping each broker matches a simulation on generated clusters", async () => {
+  await fc.assert(
     fc.property(fc.array(partition, { maxLength: 40 }), fc.subarray(brokers), (partitions, together) => {
       const ended = new Set(together);
       expect(computeAffectedPartitionsPerBroker(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));

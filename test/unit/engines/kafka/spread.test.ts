@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type {
   PartitionMove,
@@ -65,8 +65,8 @@ function after(
 }
 
 describe("draining a broker", () => {
-  it("moves every replica that another broker can take, and changes nothing else", () => {
-    fc.assert(
+  it("moves every replica that another broker can take, and changes nothing else", async () => {
+    await fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves, stuck } = planBrokerDrain(partitions, places, 1);
         expectRulesKept(moves, places);
@@ -118,8 +118,8 @@ describe("draining a dead broker whose rack is unknown", () => {
 });
 
 describe("spreading partitions evenly", () => {
-  it("follows the placement rules, fixes rack placement, never worsens the balance, and needs no second pass", () => {
-    fc.assert(
+  it("follows the placement rules, fixes rack placement, never worsens the balance, and needs no second pass", async () => {
+    await fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves } = planPartitionRebalance(partitions, places);
         expectRulesKept(moves, places);
@@ -175,8 +175,8 @@ describe("spreading partitions evenly", () => {
 });
 
 describe("reducing the data on a broker", () => {
-  it("follows the placement rules, moves data only from that broker, and never makes another broker the fullest", () => {
-    fc.assert(
+  it("follows the placement rules, moves data only from that broker, and never makes another broker the fullest", async () => {
+    await fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves } = planMovesOffOverloadedBroker(partitions, places, 1);
         expectRulesKept(moves, places);
@@ -204,8 +204,8 @@ describe("reducing the data on a broker", () => {
   });
 });
 
-it("demoting a broker moves its preferred leadership wherever another replica exists, without copying data", () => {
-  fc.assert(
+it("demoting a broker moves its preferred leadership wherever another replica exists, without copying data", async () => {
+  await fc.assert(
     fc.property(clusters, ({ partitions }) => {
       const moves = planBrokerDemotion(
         partitions.map((one) => ({ ...one, leader: one.replicas[0] ?? -1, inSync: one.replicas })),
@@ -218,8 +218,8 @@ it("demoting a broker moves its preferred leadership wherever another replica ex
   );
 });
 
-it("rack failure tolerance matches trying every combination of racks", () => {
-  fc.assert(
+it("rack failure tolerance matches trying every combination of racks", async () => {
+  await fc.assert(
     fc.property(clusters, fc.integer({ min: 1, max: 3 }), ({ places, partitions }, asked) => {
       const racks = [...new Set(places.map(({ rack }) => rack))];
       fc.pre(racks.length > 1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   abbreviateGtids,
@@ -32,10 +32,10 @@ describe("MySQL sets", () => {
     expect(subtractGtids(`${a}:1-9223372036854775806`, `${a}:1-9223372036854775805`)).toBe(`${a}:9223372036854775806`);
   });
 
-  it("subtract, unite and compare like sets of numbers", () => {
+  it("subtract, unite and compare like sets of numbers", async () => {
     const numbers = fc.uniqueArray(fc.integer({ min: 1, max: 24 }), { maxLength: 20 });
     const format = (set: number[]) => normalizeGtids(set.map((one) => `${a}:${one}`).join());
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, numbers, (one, other) => {
         const onlyOne = one.filter((number) => !other.includes(number));
         const isAhead = onlyOne.length > 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { DailyMetricMean } from "../../../../contract/model/history/metric-history";
 import { formatMessage } from "../../../../contract/i18n/format-message";
@@ -85,8 +85,8 @@ it("reports one finding for a resource that fills up on all members alike, such 
   ]);
 });
 
-it("always places the most likely day within the forecast range", () => {
-  fc.assert(
+it("always places the most likely day within the forecast range", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 9 }),
       fc.double({ min: 0, max: 1, noNaN: true }),

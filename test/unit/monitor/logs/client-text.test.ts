@@ -1,5 +1,5 @@
 // Text from clients and jobs is private unless it is known to be harmless.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { groupLogEntries } from "../../../../contract/logic/log-patterns";
 import { redact } from "../../../../contract/logic/redact";
@@ -42,7 +42,7 @@ describe("a pattern", () => {
     "Container container_e01_17_0001_01_000002 exited with exit code 137, using 2.1 GB",
   ])("keeps the names and codes of: %s", (text) => expect(toTextPattern(text)).toBe(text));
 
-  it("has nothing of a value, whatever stands around it", () => {
+  it("has nothing of a value, whatever stands around it", async () => {
     const words = fc.constantFrom("card", "was", "for", "user", "key", "id", "value", "of", "", "<*>", "KeyError");
     const signs = fc.constantFrom(
       " ",
@@ -69,7 +69,7 @@ describe("a pattern", () => {
       fc.pre(!/user=['"]?$|for (?:user|key)(?::? |=)[['"]?$/.test(before));
       expect(toTextPattern(`${before}${value} ${after}`)).not.toMatch(/zx|4111|张/i);
     });
-    fc.assert(property, { numRuns: 2_000 });
+    await fc.assert(property, { numRuns: 2_000 });
   });
 });
 

@@ -1,5 +1,5 @@
 // Combines recorded faults with work, mutes and acceptances on a fake clock, in every engine.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { getFindingSubjectKey } from "../../../../contract/logic/acceptance";
 import { identifyFinding } from "../../../../contract/logic/findings";
@@ -129,7 +129,7 @@ function listLevelsAfter(past, fault) {
 }
 
 describe.each(engines.map(({ id }) => id).filter((id) => id !== "linux"))("%s", (engineId) => {
-  it("sends each fault, whatever is declared or has failed on other servers", () => {
+  it("sends each fault, whatever is declared or has failed on other servers", async () => {
     const all = listServerFaults(engineId);
     const isSentAlone = (fault) =>
       play([{ ...fault, afterSeconds: 0 }], noWork)
@@ -146,18 +146,18 @@ describe.each(engines.map(({ id }) => id).filter((id) => id !== "linux"))("%s", 
         .filter(({ member }) => !fired.some((alert) => tellsOf(member, alert)));
       expect(silent.map(({ name }) => name)).toEqual([]);
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 
-  it.each(Object.keys(pasts))("sends a fault as soon and as gravely after %s", (name) => {
+  it.each(Object.keys(pasts))("sends a fault as soon and as gravely after %s", async (name) => {
     const property = fc.property(fc.constantFrom(...listServerFaults(engineId)), (fault) => {
       const alone = listLevelsAfter(() => ({}), fault);
       expect(listLevelsAfter(pasts[name], fault), fault.name).toEqual(expect.arrayContaining(alone));
     });
-    fc.assert(property, { numRuns: numRuns / 4 });
+    await fc.assert(property, { numRuns: numRuns / 4 });
   });
 
-  it("tells of each fault that began and ended during a mute", () => {
+  it("tells of each fault that began and ended during a mute", async () => {
     const property = fc.property(fc.constantFrom(...listServerFaults(engineId)), (fault) => {
       const [calm, faulty] = [combineFaults(fault.state, []), combineFaults(fault.state, [fault])];
       const playMuted = (isMuted) =>
@@ -173,10 +173,10 @@ describe.each(engines.map(({ id }) => id).filter((id) => id !== "linux"))("%s", 
       );
       for (const { title } of usual) expect(afterMute[0].remedy).toContain(title);
     });
-    fc.assert(property, { numRuns: numRuns / 4 });
+    await fc.assert(property, { numRuns: numRuns / 4 });
   });
 
-  it("raises no page when the faults are repaired, although their symptoms linger", () => {
+  it("raises no page when the faults are repaired, although their symptoms linger", async () => {
     const drawLinger = fc.constantFrom(0, 5, 10);
     const property = fc.property(
       drawFaults(listServerFaults(engineId)),
@@ -196,6 +196,6 @@ describe.each(engines.map(({ id }) => id).filter((id) => id !== "linux"))("%s", 
         expect(watch.listOpen().filter(({ code }) => code !== "problem/Crashed")).toEqual([]);
       },
     );
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 });

@@ -61,13 +61,6 @@ describe.each([false, true])("refused logins (only counted: %s)", (isCounted) =>
     expect(await poll(8, busy, { refusal: wrongPassword("mail") })).toEqual(["critical some-clients-refused now"]);
   });
 
-  it.runIf(isCounted)("are not blamed for a job that has ended, if they are a single burst", async () => {
-    const { poll } = watchLeader({ isCounted });
-    await poll(6, { rate: 90, accounts: ["shop", "mail"] });
-    expect(await poll(1, busy, { refusal: wrongPassword("shop") })).toEqual([null]);
-    expect(await poll(9, busy)).toEqual([null]);
-  });
-
   it("are noticed for an application that is never sampled", async () => {
     const { poll } = watchLeader({ isCounted });
     await poll(6, { rate: 50, accounts: [] });
@@ -138,4 +131,11 @@ describe("a leader's port", () => {
     expect(await poll(3, traffic, { dial })).toEqual(verdicts);
     expect(await poll(1, traffic)).toEqual([null]);
   });
+});
+
+it("does not blame a single burst of counted refusals for a job that has ended", async () => {
+  const { poll } = watchLeader({ isCounted: true });
+  await poll(6, { rate: 90, accounts: ["shop", "mail"] });
+  expect(await poll(1, busy, { refusal: wrongPassword("shop") })).toEqual([null]);
+  expect(await poll(9, busy)).toEqual([null]);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../../contract/model/recovery";
 import { createMessage } from "../../../../contract/i18n/message";
@@ -350,7 +350,7 @@ describe("plans of any shape", () => {
     { timeout: 300_000 },
     async () => {
       await fc.assert(
-        fc.asyncProperty(steps, async (drawn) => {
+        fc.property(steps, async (drawn) => {
           const harness = createRunnerHarness(drawn.map(({ undo }, at) => ({ name: `s${at}`, undo })));
           drawn.forEach(({ fault }, at) => harness.service.faults.set(`turn on s${at}`, fault));
           const run = await harness.run();

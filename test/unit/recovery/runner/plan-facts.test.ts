@@ -94,14 +94,16 @@ it("warns of a check that failed, but not of one that does not apply", () => {
   expect([warn("failed"), warn("not-there")]).toMatchObject([[{ facts: { checkProblem: "fake/exit-1" } }], []]);
 });
 
-it("adds a step's host to the summary only if its title does not name it", async () => {
+it("summarizes each step with its host and its command", async () => {
   const plan = await createPlan();
   const steps = ["Stop db-1", "Stop db-10"].map((text) => ({ ...plan.steps[0], node: "db-1", title: say(text) }));
   const translate = ({ code, facts }) =>
     facts.text ?? `${facts.title}${code.endsWith("step") ? ` @${facts.node}` : ""}`;
   expect(formatPlanSteps(translate, { ...plan, steps }, "titles").slice(2)).toEqual([
-    "  1. Stop db-1",
+    "  1. Stop db-1 @db-1",
+    "     | turn on promoted",
     "  2. Stop db-10 @db-1",
+    "     | turn on promoted",
   ]);
 });
 

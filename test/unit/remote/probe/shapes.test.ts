@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { condenseSlowLog } from "../../../../main/engines/redis/server/activity/slow-log";
 import { reduceKeyName } from "../../../../main/remote/probe/shapes/key-pattern";
@@ -73,32 +73,32 @@ describe.each(["postgresql", "mysql"] as const)("the shape of a statement of %s"
     .tuple(templates, literal, literal, literal)
     .map(([text, ...values]) => text.replaceAll("%", () => values.pop()));
 
-  it("has no part of a value, wherever the text is cut off", () => {
+  it("has no part of a value, wherever the text is cut off", async () => {
     const check = (text) => {
       const shapes = Array.from(text, (_, at) => reduceStatement(text.slice(0, at + 1), dialect));
       expect(shapes.join("\n")).not.toMatch(leak);
     };
-    fc.assert(fc.property(statement, check), runs);
+    await fc.assert(fc.property(statement, check), runs);
   });
 
-  it("is bounded and printable for any text", () => {
+  it("is bounded and printable for any text", async () => {
     const parts = fc.array(fc.oneof(content, statement, fc.string({ unit: "binary" })), { maxLength: 30 });
     const check = (texts) => {
       const shape = reduceStatement(`select ${texts.join("")}`, dialect);
       expect(shape.length).toBeLessThanOrEqual(maxShapeLength);
       expect(shape).not.toMatch(/['"\p{Cc}\p{Cf}]/u);
     };
-    fc.assert(fc.property(parts, check), runs);
+    await fc.assert(fc.property(parts, check), runs);
   });
 
-  it("is the same for any number of rows, and for a list that is cut off", () => {
+  it("is the same for any number of rows, and for a list that is cut off", async () => {
     const check = (rows, cut) => {
       const more = rows.map(([id, isSet]) => `, (${id}, ${isSet ? "'a b'" : 0})`).join("");
       expect(reduceStatement(`insert into t values (1, null)${more.slice(0, cut)}`, dialect)).toBe(
         "INSERT INTO t VALUES (?)",
       );
     };
-    fc.assert(fc.property(fc.array(fc.tuple(fc.nat(), fc.boolean())), fc.nat(100), check), runs);
+    await fc.assert(fc.property(fc.array(fc.tuple(fc.nat(), fc.boolean())), fc.nat(100), check), runs);
   });
 
   it.each([
@@ -134,8 +134,8 @@ describe("the pattern of a key", () => {
     ...["ann", "ann_smith", "ann@example.org:cart", "4711:cart", "deadbeef:1", "xKfTqb:1", ""].map((key) => [key, "*"]),
   ])("of %s is %s", (key, pattern) => expect(reduceKeyName(key)).toBe(pattern));
 
-  it("does not depend on what follows the first word", () => {
-    fc.assert(
+  it("does not depend on what follows the first word", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (rest) => reduceKeyName(`user:${rest}`) === "user:*"),
       runs,
     );
