@@ -2,7 +2,6 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 import { getLogDirectory } from "../lab/hosts/server-logs";
 import type { FinishedTest } from "./tiers/results";
-import { joinTitles } from "./tiers/scenario";
 
 /**
  * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped or failed, with its
@@ -45,7 +44,7 @@ export class SummaryLineReporter implements Reporter {
       for (const test of module.children.allTests()) {
         const { state } = test.result();
         // Tests excluded by the `-t` filter do not count as skipped.
-        if (state === "pending" || this.filter?.test(joinTitles(test)) === false) continue;
+        if (state === "pending" || this.filter?.test(test.fullName) === false) continue;
         counts[state] += 1;
         finished.push({ title: test.name, state, seconds: (test.diagnostic()?.duration ?? 0) / 1000 });
         if (state === "skipped") console.log(`skipped: ${test.fullName}`);

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { createVitest } from "vitest/node";
-import { joinTitles, type LabScenario } from "./scenario";
+import type { LabScenario } from "./scenario";
 
 /** Loads lab test files without running them. Includes the tests that this machine would skip. */
 export async function listScenarios(files: readonly string[]): Promise<readonly LabScenario[]> {
@@ -8,7 +8,8 @@ export async function listScenarios(files: readonly string[]): Promise<readonly 
   process.env.EVENKEEL_LIST_ONLY = "true";
   const vitest = await createVitest("test", { project: ["live on the lab"], watch: false, reporters: [{}] });
   try {
-    const { testModules, unhandledErrors } = await vitest.collect([...files]);
+    // Many files declare their scenarios through a shared function, which parsing alone does not see.
+    const { testModules, unhandledErrors } = await vitest.collect([...files], { staticParse: false });
     const errors = [
       ...unhandledErrors.map(String),
       ...testModules.flatMap((module) => module.errors().map(({ message }) => `${module.moduleId}: ${message}`)),
@@ -20,7 +21,7 @@ export async function listScenarios(files: readonly string[]): Promise<readonly 
         [...module.children.allTests()].map((test) => ({
           file: relative(".", module.moduleId).replaceAll("\\", "/"),
           title: test.name,
-          fullName: joinTitles(test),
+          fullName: test.fullName,
           tags: test.tags,
         })),
       );

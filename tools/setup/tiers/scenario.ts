@@ -1,5 +1,3 @@
-import type { TestCase, TestSuite } from "vitest/node";
-
 /** One test that needs the lab. */
 export interface LabScenario {
   /** Path from the repository root. */
@@ -42,9 +40,4 @@ export function isScenarioForEngine(scenario: LabScenario, engine: string): bool
   const family = ["hdfs", "yarn"].includes(engine) ? "hadoop" : (engine.split("-")[0] ?? engine);
   const name = scenario.fullName.toLowerCase().replaceAll(" ", "-");
   return scenario.file.startsWith("test/live/") && (stem.split("-")[0] === family || name.includes(engine));
-}
-
-/** Returns the full test name that `vitest -t` matches. */
-export function joinTitles({ parent, name }: TestCase | TestSuite): string {
-  return parent.type === "module" ? name : `${joinTitles(parent)} ${name}`;
 }
