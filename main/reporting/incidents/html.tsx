@@ -71,13 +71,12 @@ function Activity({ heading, lines, tables }: NonNullable<IncidentDocument["acti
   );
 }
 
-function Charts({ details: { charts, detectedMs, untilMs } }: { readonly details: IncidentDetails }): ReactNode {
+function Charts({ details: { charts } }: { readonly details: IncidentDetails }): ReactNode {
   if (charts === null) return null;
-  const { outages = [{ fromMs: detectedMs, untilMs }] } = charts;
   return (
     <div className="figures">
       {charts.specs.map((spec, at) => (
-        <Chart key={at} charts={charts} spec={spec} outages={outages} />
+        <Chart key={at} charts={charts} spec={spec} outages={charts.outages} />
       ))}
     </div>
   );

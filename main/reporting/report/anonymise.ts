@@ -97,7 +97,7 @@ function buildAliasMap({ reports, clusters, readiness }: NameSources, catalogue:
   const backups = clusters.flatMap((cluster) => cluster.backups ?? []);
   const logins = listLogins(clusters, runs);
   const takeovers = reports
-    .flatMap(({ period }) => [...period.incidents, ...(period.planned ?? []), period.between])
+    .flatMap(({ period }) => [...period.incidents, ...period.planned, period.between])
     .flatMap((one) => one.takeovers);
   const clientHosts = listValues([readiness, runs.map(({ handover }) => handover)], ["address", "clientAddress"]).map(
     (address) => address.replace(/:\d+$/, ""),

@@ -49,7 +49,7 @@ export function restrictReport(report: Report, reader: ReportReader): Report {
     period: {
       ...period,
       incidents: period.incidents.map(restrictRuns),
-      ...(period.planned !== undefined && { planned: period.planned.map(restrictRuns) }),
+      planned: period.planned.map(restrictRuns),
       between: restrictRuns(period.between),
     },
   };

@@ -68,22 +68,26 @@ interface StepProps {
 function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactElement {
   const { t, translateMessage } = useTranslator();
   const command = summarizeCommand(step);
+  const place = t("ui/step-runs-on", { node: step.node, account: step.runsAs });
   return (
     <li>
-      <button type="button" className="plain-button step-head" aria-expanded={isOpen} onClick={turn}>
-        <span className="dim">{number}</span>
-        <span className="strong">{translateMessage(step.title)}</span>
-        <span className="small dim nowrap">{t("ui/step-runs-on", { node: step.node, account: step.runsAs })}</span>
-        <span className="grow" />
+      <div className="step-row">
+        <button type="button" className="plain-button step-head" aria-expanded={isOpen} onClick={turn}>
+          <IconChevronRight size={14} className={isOpen ? "dim turned" : "dim"} aria-hidden />
+          <span className="dim">{number}</span>
+          <span className="strong">{translateMessage(step.title)}</span>
+        </button>
+        <span className="small dim cut step-place" title={place}>
+          {place}
+        </span>
+        {!isOpen && typeof command === "string" && <code className="step-command">{command}</code>}
+        {!isOpen && typeof command !== "string" && <p className="step-command dim">{translateMessage(command)}</p>}
         {isPermanentStep(step) && (
           <span className="small told nowrap" data-level="degraded">
             {t("ui/cannot-be-undone")}
           </span>
         )}
-        <IconChevronRight size={14} className={isOpen ? "dim turned" : "dim"} aria-hidden />
-      </button>
-      {!isOpen && typeof command === "string" && <code className="step-command">{command}</code>}
-      {!isOpen && typeof command !== "string" && <p className="step-command dim">{translateMessage(command)}</p>}
+      </div>
       {isOpen && (
         <div className="step-body">
           <StepCommand {...step} />

@@ -73,30 +73,26 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
       close={close}
     >
       {isDrawnFirst && <PlanTopology plan={plan} assessment={assessment} />}
-      <div className="plan-columns">
-        <PlanWarnings plan={plan} />
-        <div className="stack">
-          {options.length + textOptions.length > 0 && (
-            <section className="card pad row wraps" style={{ alignItems: "end" }} aria-label={t("ui/plan-options")}>
-              <RecoveryOptionFields options={options} textOptions={textOptions} values={values} change={setValues} />
-              <Button
-                variant="default"
-                disabled={!hasNewValues || listRecoveryOptionErrors(options, values, textOptions).length > 0}
-                onClick={() => draw({ options: values })}
-              >
-                {t("ui/plan-options.apply")}
-              </Button>
-            </section>
-          )}
-          <PlanSteps steps={plan.steps} />
-          {listRestartedMembers(plan).length > 0 && (
-            <button type="button" className="plain-button link" onClick={() => navigate({ kind: "patch" })}>
-              {t("ui/patch.instead")}
-            </button>
-          )}
-          <PlanChecks plan={plan} />
-        </div>
-      </div>
+      <PlanWarnings plan={plan} />
+      {options.length + textOptions.length > 0 && (
+        <section className="card pad row wraps" style={{ alignItems: "end" }} aria-label={t("ui/plan-options")}>
+          <RecoveryOptionFields options={options} textOptions={textOptions} values={values} change={setValues} />
+          <Button
+            variant="default"
+            disabled={!hasNewValues || listRecoveryOptionErrors(options, values, textOptions).length > 0}
+            onClick={() => draw({ options: values })}
+          >
+            {t("ui/plan-options.apply")}
+          </Button>
+        </section>
+      )}
+      <PlanSteps steps={plan.steps} />
+      {listRestartedMembers(plan).length > 0 && (
+        <button type="button" className="plain-button link" onClick={() => navigate({ kind: "patch" })}>
+          {t("ui/patch.instead")}
+        </button>
+      )}
+      <PlanChecks plan={plan} />
       {!isDrawnFirst && <PlanTopology plan={plan} assessment={assessment} />}
     </PlanPage>
   );

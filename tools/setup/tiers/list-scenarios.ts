@@ -6,7 +6,7 @@ import type { LabScenario } from "./scenario";
 export async function listScenarios(files: readonly string[]): Promise<readonly LabScenario[]> {
   if (files.length === 0) return [];
   process.env.EVENKEEL_LIST_ONLY = "true";
-  const vitest = await createVitest("test", { project: ["live on the lab"], watch: false, reporters: [{}] });
+  const vitest = await createVitest({ project: ["live on the lab"], watch: false, reporters: [{}] });
   try {
     // Many files declare their scenarios through a shared function, which parsing alone does not see.
     const { testModules, unhandledErrors } = await vitest.collect([...files], { staticParse: false });

@@ -29,7 +29,7 @@ function watch(calm = () => ({})) {
       };
       nowMs += pollMs;
       const servers = ["a", "b"].map((member) => ({ server: { member, access: {}, counters: {} }, span, verdict }));
-      result = follower.note({ servers, leaders: leader?.split(" ") ?? [], previous, nowMs });
+      result = follower.note({ servers, leaders: leader.split(" ").filter(Boolean), previous, nowMs });
       for (const one of findings) firstSeen.set(one, firstSeen.get(one) ?? nowMs);
       const dated = findings.map((one) => ({ ...one, firstSeenAt: firstSeen.get(one) }));
       previous = { findings: dated, setAside: [], takenAt: nowMs, staleAfterMs: 25_000 };
@@ -71,14 +71,14 @@ describe("work that a fault has stopped", () => {
   ])("is read from a reading that spans a doubt and has %d of the usual work", (share, expected) => {
     const { poll } = watch();
     const doubt = { ...noPrimary, level: "unknown" };
-    poll({ leader: null, findings: [doubt] }, 7);
+    poll({ leader: "", findings: [doubt] }, 7);
     expect(listSeconds(poll({ requests: 20 * share, polls: 8 }))).toEqual(expected);
   });
 
   it("is read so for a leader that its peers went on naming, but not for an unread replica", () => {
     const count = (member) => {
       const { poll } = watch();
-      poll({ leader: null, findings: [find("db/NotRead", "unknown", { subject: { kind: "member", member } })] }, 4);
+      poll({ leader: "", findings: [find("db/NotRead", "unknown", { subject: { kind: "member", member } })] }, 4);
       return poll({ requests: 4, polls: 5 }).times.length;
     };
     expect([count("a"), count("b")]).toEqual([1, 0]);
@@ -131,7 +131,7 @@ describe("work is not lost", () => {
   ])("if the application was stopped before %s", (_name, findings) => {
     const { poll } = watch();
     poll({ requests: 0 }, 4);
-    poll({ leader: findings.length > 0 ? null : "a", requests: 0, findings });
+    poll({ leader: findings.length > 0 ? "" : "a", requests: 0, findings });
     expect(poll({ leader: "b", requests: 0 }, 20)).toEqual({ times: [], faults: [], findings: [] });
   });
 });
@@ -139,7 +139,7 @@ describe("work is not lost", () => {
 describe("after a failover", () => {
   function failOver() {
     const watched = watch();
-    watched.poll({ leader: null, findings: [noPrimary] }, 6);
+    watched.poll({ leader: "", findings: [noPrimary] }, 6);
     return watched;
   }
 

@@ -369,7 +369,7 @@ function buildRunReport(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok
 
 it("reports the write pause of a switchover as planned, and not as an incident", () => {
   const report = buildRunReport({});
-  expect([report.period.incidents.length, report.period.planned?.length]).toEqual([0, 1]);
+  expect([report.period.incidents.length, report.period.planned.length]).toEqual([0, 1]);
   const text = formatMarkdownReport(report, catalogues.en);
   expect(text).toContain("No outages. Planned work interrupted service for 14 s.");
   expect(text).toContain("| Planned switchover to p2. | 14 s |");
