@@ -1,3 +1,4 @@
+import { predictMemberLoadAfterRebalance } from "../../../../contract/logic/balance-limits";
 import type { ClusterLoadDistribution, BalancePlan } from "../../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
@@ -46,14 +47,43 @@ export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly C
       : buildRedisInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
   const keys = info("count", ({ keyCount }) => keyCount);
   const clients = info("count", ({ clients: { connected } }) => connected);
+  const slots = buildShare("slots", "count", getSlotCountMetric, slotTolerance, buildRebalancePlan(snapshot, "slots"));
+  const bytes = buildShare(
+    "bytes",
+    "bytes",
+    getDatasetSizeMetric,
+    loadTolerance,
+    buildRebalancePlan(snapshot, "bytes"),
+  );
+  const keyCounts = buildShare("keys", "count", keys, loadTolerance);
+  const isDataUneven = wouldEvenSlotsSkewData(slots.plan, bytes);
   return [
-    buildShare("slots", "count", getSlotCountMetric, slotTolerance, buildRebalancePlan(snapshot, "slots")),
-    buildShare("bytes", "bytes", getDatasetSizeMetric, loadTolerance, buildRebalancePlan(snapshot, "bytes")),
-    buildShare("keys", "count", keys, loadTolerance),
+    isDataUneven ? withoutGoal(slots) : slots,
+    !isDataUneven && slots.plan !== null ? withoutGoal(bytes) : bytes,
+    isDataUneven ? withoutGoal(keyCounts) : keyCounts,
     buildShare("commandRate", "per-second", getCommandRateMetric, null),
     buildShare("clients", "count", clients, clientCountTolerance),
     assessVotesByHost(masters),
   ];
+}
+
+/** Less data than this is mostly the servers' own overhead, which does not move with the slots. */
+const minMovedBytes = 2 ** 20;
+
+/**
+ * The masters have one goal: even slots, or even data where the slots hold very different amounts. With both goals,
+ * each rebalance would be followed by the advice to undo it.
+ */
+function wouldEvenSlotsSkewData(slotPlan: BalancePlan | null, bytes: ClusterLoadDistribution): boolean {
+  if (slotPlan === null) return false;
+  const movedBytes = slotPlan.moves.reduce((sum, move) => sum + (getMetricNumber(move.bytes) ?? 0), 0);
+  const after = [...predictMemberLoadAfterRebalance({ ...bytes, plan: slotPlan }).values()];
+  const mean = after.reduce((sum, one) => sum + one, 0) / after.length;
+  return movedBytes >= minMovedBytes && after.some((one) => one > loadTolerance * mean);
+}
+
+function withoutGoal(balance: ClusterLoadDistribution): ClusterLoadDistribution {
+  return { ...balance, goal: "shown", tolerance: null, verdict: "no-goal", plan: null };
 }
 
 const unmonitoredMetric = createMissingMetric(createMessage("redis-cluster/not-in-inventory"), null);
