@@ -41,7 +41,8 @@ export function splitAtGaps<T extends { readonly atMs: number }>(
   return found;
 }
 
-const minChartSpanMs = 300_000;
+/** The time axis needs room for two ticks. */
+const minChartSpanMs = 120_000;
 
 /**
  * Returns the time range to chart. The requested span is shortened to the available history, so that a newly added

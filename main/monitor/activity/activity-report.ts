@@ -37,7 +37,7 @@ export interface ActivityReportSources {
 const lookBackMs = 24 * 60 * minuteMs;
 /** A large fleet is polled about once a minute, and another process's record arrives later still. */
 const maxRecordAgeMs = 90_000;
-const minChartMs = 15 * minuteMs;
+const minChartMs = 3 * minuteMs;
 const chunkMs = 120 * minuteMs;
 
 /** Compares a period of one server's stored activity with the calm before it. It asks no server. */

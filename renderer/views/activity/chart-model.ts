@@ -21,9 +21,15 @@ export interface Lane extends ActivityMeasure {
   readonly top: number | null;
 }
 
-/** Lays out three lanes. The last shows the sessions by wait or, for a server without sessions, its requests. */
+/** A server that works and still has no value does not count that measure. */
+function isReported({ steps }: ActivityReport, { field }: ActivityMeasure): boolean {
+  const isIdle = steps.every(({ requestsPerSecond }) => requestsPerSecond !== null && requestsPerSecond < 0.1);
+  return isIdle || field === "requestsPerSecond" || steps.some((step) => step[field] !== null);
+}
+
+/** Lays out up to three lanes. The last shows the sessions by wait or, for a server without sessions, its requests. */
 export function layOutLanes(report: ActivityReport): readonly Lane[] {
-  const measures = listMeasures(report);
+  const measures = listMeasures(report).filter((measure) => isReported(report, measure));
   const fields = ["timePerRequestMs", "failedRatio", "activeSessions", "requestsPerSecond"] as const;
   const shown = fields.flatMap((field) => measures.find((one) => one.field === field) ?? []).slice(0, 3);
   const sessionsPx = Math.max(sessionLanePx, 44 + legendRowPx * listWaits(report).length);
