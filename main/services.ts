@@ -2,6 +2,7 @@
 import type { EventName, EventPayload } from "../contract/ipc/channels";
 import type { ClusterSummary } from "../contract/model/assessment";
 import type { IncidentRecord } from "../contract/model/history/incident";
+import type { Note } from "../contract/model/note";
 import type { ReportComparisonBaseline } from "../contract/model/history/report";
 import type { ImportedHost } from "../contract/model/hosts";
 import type { Cluster } from "../contract/model/inventory";
@@ -48,6 +49,7 @@ export interface Stores {
   readonly hosts: StoredDocument<ImportedHost[]>;
   readonly reported: StoredDocument<ReportComparisonBaseline[]>;
   readonly incidents: StoredDocument<IncidentRecord[]>;
+  readonly notes: StoredDocument<Note[]>;
   readonly mutes: StoredDocument<Mute[]>;
   readonly maintenance: StoredDocument<Maintenance[]>;
 }

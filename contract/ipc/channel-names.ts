@@ -148,6 +148,8 @@ export const requestNames = [
   "incident:read",
   "incident:note",
   "incident:export",
+  "notes:list",
+  "notes:write",
   "load:read",
   "activity:read",
   "findings:investigate",

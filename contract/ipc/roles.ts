@@ -159,6 +159,8 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "incident:read": "view",
   "incident:export": "view",
   "incident:note": "operate",
+  "notes:list": "view",
+  "notes:write": "operate",
   "activity:read": "view",
   "load:read": "operate",
   "report:export": "view",

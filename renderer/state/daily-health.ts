@@ -25,14 +25,11 @@ export function useDailyHealth(clusterId: string): DailyHealth | null {
   return useDailyHealthStore((days) => days[clusterId] ?? null);
 }
 
-export function useAllDailyHealth(): Readonly<Record<string, DailyHealth>> {
-  return useDailyHealthStore();
-}
-
 /** Loads the 24-hour health history of the given clusters one at a time, and reloads it every minute while mounted. */
 export function useLoadDailyHealth(clusterIds: readonly string[]): void {
   const idsKey = clusterIds.join("\n");
   useEffect(() => {
+    if (idsKey === "") return;
     let isCancelled = false;
     const read = async (): Promise<void> => {
       const days: Record<string, DailyHealth> = {};

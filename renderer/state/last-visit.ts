@@ -3,15 +3,14 @@ import { create } from "zustand";
 const storageKey = "looked-at";
 const saveIntervalMs = 30_000;
 /**
- * If the window has been unfocused for longer than this, the user's return counts as a new visit for the "Since your
- * last visit" list.
+ * If the window has been unfocused for longer than this, the user's return counts as a new visit.
  */
 const minAbsenceMs = 15 * 60_000;
 
 /** The time at which the user's previous visit ended. Null on first use. */
 export const useLastVisit = create<{ readonly atMs: number | null }>(() => ({ atMs: readLastVisitMs() }));
 
-/** Starts recording in localStorage when the user last had the window focused, for the "Since your last visit" list. */
+/** Starts recording in localStorage when the user last had the window focused, which the handover marks. */
 export function startVisitTracking(): void {
   const recordVisit = (): void => {
     if (!document.hasFocus()) return;

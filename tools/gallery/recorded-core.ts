@@ -145,6 +145,9 @@ export const recordedHandlers: RequestHandlers = {
     ),
   "past:read": ({ clusterId, ...window }, options) =>
     buildPast(clusterId, window, options).then(({ history }) => history),
+  "notes:list": () => [
+    { atMs: getGalleryTimeMs() - 7_200_000, operator: "admin", text: "The storage team replaces a disk at 22:00." },
+  ],
   "incidents:list": async ({ clusterId }, options) => ({
     incidents: listExampleIncidents(
       await buildPasts(clusterId === null || options.sharesHosts ? options.clusterIds : [clusterId], options),

@@ -11,8 +11,12 @@ import {
 import { historyRequestSchema, metricHistorySchema } from "../../model/history/metric-history";
 import { eventHistoryRequestSchema, eventHistorySchema } from "../../model/history/event-history";
 import { reportFormatSchema } from "../../model/history/report";
+import { noteSchema } from "../../model/note";
 import { languageSchema, messageSchema } from "../../i18n/message";
 import { defineRequest } from "./define";
+
+/** Given if a note was not saved as it was typed. */
+const changedNoteSchema = z.object({ savedText: z.string() }).optional();
 
 export const historyRequests = {
   "history:read": defineRequest(() => [historyRequestSchema, metricHistorySchema]),
@@ -50,9 +54,11 @@ export const historyRequests = {
         confirmsRedirect: z.literal(true).optional(),
       })
       .strict(),
-    /** Given if the note was not saved as it was typed. */
-    z.object({ savedText: z.string() }).optional(),
+    changedNoteSchema,
   ]),
+  /** Lists the notes that belong to no incident. */
+  "notes:list": defineRequest(() => [z.object({ fromMs: z.number() }).strict(), z.array(noteSchema)]),
+  "notes:write": defineRequest(() => [z.object({ text: z.string().max(4_000) }).strict(), changedNoteSchema]),
   "incident:export": defineRequest(() => [
     z
       .object({

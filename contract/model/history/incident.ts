@@ -7,6 +7,7 @@ import { lossComparisonSchema } from "../plan-effects";
 import { timeIntervalSchema } from "./event-history";
 import { metricHistorySchema } from "./metric-history";
 import { lengthRangeSchema } from "./service-record";
+import { noteSchema } from "../note";
 
 /** The UTC time of detection and a digest of the first cluster's ID, such as `20260412-022317-9f3a`. */
 export const incidentIdSchema = z.string().max(64);
@@ -42,10 +43,7 @@ export const incidentSummarySchema = z.object({
 });
 export type IncidentSummary = z.infer<typeof incidentSummarySchema>;
 
-const noteSchema = z.object({
-  atMs: z.number(),
-  operator: z.string(),
-  text: z.string(),
+const incidentNoteSchema = noteSchema.extend({
   /** The operator states that applications now use the new leader. */
   confirmsRedirect: z.literal(true).optional(),
 });
@@ -76,7 +74,7 @@ export type IncidentLogLine = z.infer<typeof incidentLogLineSchema>;
 /** What is stored of an incident because it cannot be derived again: logs rotate, and a rewind erases the lost writes. */
 export const incidentRecordSchema = z.object({
   incidentId: z.string(),
-  notes: z.array(noteSchema),
+  notes: z.array(incidentNoteSchema),
   losses: z.array(lossMeasurementSchema),
   logLines: z.array(incidentLogLineSchema),
   /** What the service manager said about each killed process. */
@@ -136,7 +134,7 @@ export const incidentDetailsSchema = incidentSummarySchema.extend({
   timeline: z.array(entrySchema),
   losses: z.array(statementSchema),
   tasks: z.array(taskSchema),
-  notes: z.array(noteSchema),
+  notes: z.array(incidentNoteSchema),
   /** Null once the metrics of that time have expired. */
   charts: chartsSchema.nullable(),
   /** Absent if no activity was recorded around the incident. */

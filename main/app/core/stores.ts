@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { z } from "zod";
 import { incidentRecordSchema } from "../../../contract/model/history/incident";
+import { noteSchema } from "../../../contract/model/note";
 import { reportComparisonBaselineSchema } from "../../../contract/model/history/report";
 import { importedHostSchema } from "../../../contract/model/hosts";
 import { clusterSchema, type Cluster } from "../../../contract/model/inventory";
@@ -67,6 +68,7 @@ export function openStores(directory: string, clock: Clock, noticesChanged = ():
     hosts: openList("hosts", importedHostSchema),
     reported: openList("reported", reportComparisonBaselineSchema),
     incidents: openList("incidents", incidentRecordSchema),
+    notes: openList("notes", noteSchema),
     mutes: openList("mutes", muteSchema),
     maintenance: openList("maintenance", maintenanceSchema),
     incidentActivity: createIncidentActivityStore(historyDeps),

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { getLocalTimeZone } from "../../../contract/i18n/time-zone";
 import { hideQuotedCommands, listSavedCommands } from "../../../contract/logic/custom-commands";
-import { redact, redactAll } from "../../../contract/logic/redact";
+import { redactAll } from "../../../contract/logic/redact";
 import { countSecondLeaderRows, readIncidentActivity } from "./activity";
 import { readIncidentCharts } from "./charts";
 import { buildIncidentDetails, listHistoryProblems } from "./details";
@@ -13,8 +13,8 @@ import { writeFileAtomically } from "../../base/store/write-file";
 import { catalogues } from "../../catalogue";
 import { requirePdfPrinter } from "../report/pdf-printer";
 import type { Services } from "../../services";
-import { type IpcRequestHandlers, RequestError } from "../../base/ipc/dispatch";
-import { getOperatorName } from "../../base/ipc/caller";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { createNote, describeChangedNote, requireNoteText } from "./notes";
 import { collectIncidentLogs, measureIncidentLosses } from "./inspect";
 import { createIncidentContext, readClusterPasts, readIncident, updateIncidentRecord } from "./read-pasts";
 import { maxAftermathMs } from "../../../contract/logic/history/outages";
@@ -86,19 +86,13 @@ export function createIncidentHandlers(
     },
     "incident:read": readDetails,
     "incident:note": async ({ incidentId, text, confirmsRedirect }) => {
-      if (text.trim() === "" && !confirmsRedirect)
-        throw new RequestError("refused", createMessage("incident/note-empty"));
-      const note = {
-        atMs: deps.clock.nowMs(),
-        operator: getOperatorName(deps.operator),
-        text: redact(text.trim()),
-        ...(confirmsRedirect && { confirmsRedirect }),
-      };
+      if (!confirmsRedirect) requireNoteText(text);
+      const note = { ...createNote(deps, text), ...(confirmsRedirect && { confirmsRedirect }) };
       const incident = await readIncident(deps, incidentId);
       await updateIncidentRecord(deps, incident, ({ notes }) => ({ notes: [...notes, note] }));
       if (confirmsRedirect)
         for (const { cluster } of incident.parts) deps.monitor.confirmClientsMoved(cluster.clusterId);
-      return note.text === text.trim() ? undefined : { savedText: note.text };
+      return describeChangedNote(note, text);
     },
     "incident:export": async ({ incidentId, format, language, timeZone = getLocalTimeZone() }) => {
       const print = format === "pdf" ? requirePdfPrinter(deps.core) : null;

@@ -14,7 +14,7 @@ import { findFullestHost } from "./fleet-model";
 
 type Figures = NonNullable<ClusterSummary["figures"]>;
 
-/** The cells of a cluster without findings: its leader, throughput, lag, fullest disk and last backup. */
+/** The cells of a cluster that serves: its leader, throughput, lag, fullest disk and last backup. */
 export function FleetFigureCells(props: { readonly cluster: ClusterSummary; readonly figures: Figures }): ReactElement {
   const { cluster, figures } = props;
   const { t, language } = useTranslator();

@@ -27,7 +27,7 @@ import { matchesSearch, type FleetStatusGroups } from "./fleet-model";
 import { FleetFigureCells } from "./fleet-figures";
 
 const figureColumns = ["ui/leader", "ui/fleet.throughput", "ui/fleet.lag", "ui/fleet.disk", "ui/backup.last"];
-/** A finding takes the place of all figures. */
+/** An outage takes the place of all figures. A lesser finding stands below them. */
 const statusCellProps = { className: "status-cell", "aria-colspan": figureColumns.length };
 
 interface FleetListProps {
@@ -74,7 +74,7 @@ export function FleetList({ groups: statusGroups, cards }: FleetListProps): Reac
     { code: "platform/stopped.group", rows: statusGroups.stopped.filter(isShown) },
     { code: "ui/part.well", rows: statusGroups.healthy.filter(isShown) },
   ].filter(({ rows }) => rows.length > 0);
-  const hasHealthyRows = groups.some(({ rows }) => rows.some(({ worstFinding }) => worstFinding === null));
+  const hasFigures = groups.some(({ rows }) => rows.some(showsFigures));
   return (
     <section className="card" aria-label={t("ui/clusters")}>
       <div className="row between wraps" style={{ padding: "10px 14px 6px" }}>
@@ -106,7 +106,7 @@ export function FleetList({ groups: statusGroups, cards }: FleetListProps): Reac
       </div>
       <div className="rows fleet-list" role="table" aria-label={t("ui/clusters")}>
         <div className="head" role="row">
-          {["ui/cluster", "ui/engine", ...(hasHealthyRows ? figureColumns : ["ui/now"])].map((code) => (
+          {["ui/cluster", "ui/engine", ...(hasFigures ? figureColumns : ["ui/now"])].map((code) => (
             <span key={code} role="columnheader" {...(code === "ui/now" && statusCellProps)}>
               {t(code)}
             </span>
@@ -138,6 +138,10 @@ export function FleetList({ groups: statusGroups, cards }: FleetListProps): Reac
   );
 }
 
+function showsFigures({ worstFinding }: ClusterSummary): boolean {
+  return worstFinding === null || worstFinding.level === "watch" || worstFinding.level === "degraded";
+}
+
 const FleetRow = memo(function FleetRow({
   cluster,
   engine,
@@ -151,7 +155,7 @@ const FleetRow = memo(function FleetRow({
   const { clusterId, nodes } = cluster;
   const isOld = useIsPollDataStale(cluster);
   const reachableNodeCount = isOld ? null : cluster.reachableNodeCount;
-  const figures = isOld || cluster.worstFinding !== null ? undefined : cluster.figures;
+  const figures = isOld || !showsFigures(cluster) ? undefined : cluster.figures;
   const areAllReachable = reachableNodeCount === nodes.length;
   return (
     <div role="row" className={level === "ok" ? "leads healthy" : "leads"}>
@@ -189,6 +193,11 @@ const FleetRow = memo(function FleetRow({
       <span role="cell" className={areAllReachable ? "right dim" : "right strong"}>
         {reachableNodeCount ?? "?"}/{nodes.length}
       </span>
+      {figures !== undefined && cluster.worstFinding !== null && (
+        <span role="cell" className="warning-cell">
+          <ClusterStatusCell cluster={cluster} isOld={isOld} />
+        </span>
+      )}
     </div>
   );
 });

@@ -18,7 +18,8 @@ import { countFleetHosts, groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
 import { FleetHeadline } from "./headline";
 import { IncidentCard } from "./incident-card";
-import { ProblemsSinceLastVisit } from "./since-last-visit";
+import { Handover } from "./handover";
+import { useLoadDailyHealth } from "../../state/daily-health";
 import { NeedsRole } from "../../components/needs-role";
 
 const AddCluster = lazy(() =>
@@ -37,6 +38,7 @@ export function FleetView(): ReactElement {
   const levels = useTimeDerivedValue((now) =>
     (fleet ?? []).map((one) => downgradeStaleHealthLevel(one, now)).join(" "),
   );
+  useLoadDailyHealth((fleet ?? []).map(({ clusterId }) => clusterId));
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
   const importButton = useRef<HTMLButtonElement>(null);
   const operations = useLastingOperations();
@@ -101,7 +103,7 @@ export function FleetView(): ReactElement {
       {fleet !== null && fleet.length > 0 && (
         <div className="fleet-wide stack">
           {cards.length < fleet.length && <FleetList groups={statusGroups} cards={cards} />}
-          <ProblemsSinceLastVisit fleet={fleet} />
+          <Handover fleet={fleet} />
         </div>
       )}
       <Suspense>

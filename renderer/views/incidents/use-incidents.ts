@@ -7,12 +7,12 @@ import { useStore } from "../../state/store";
 
 const refreshIntervalMs = 10_000;
 
-type Reply = RequestReply<"incidents:list"> | RequestReply<"incident:read">;
+type Reply = RequestReply<"incidents:list"> | RequestReply<"incident:read"> | RequestReply<"notes:list">;
 /** `failure` is set on the last good reply if a later refresh has failed. */
 type Refreshed<T> = T & { readonly failure?: Message };
 
 /** Calls `read` now, periodically, and whenever `key` changes. Returns null until the first reply. */
-function useRefreshedReply<T extends Reply>(
+export function useRefreshedReply<T extends Reply>(
   key: string,
   intervalMs: number,
   read: () => Promise<T | null>,

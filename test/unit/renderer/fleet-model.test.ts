@@ -9,7 +9,7 @@ import {
   reuseUnchangedRows,
 } from "../../../renderer/state/structural-sharing";
 import { groupByEnvironment, matchesSearch, groupFleetByStatus } from "../../../renderer/views/fleet/fleet-model";
-import { listProblemsSince } from "../../../renderer/views/fleet/problem-spans";
+import { chooseHandoverDays, dayMs, listHandoverEntries } from "../../../renderer/views/fleet/handover-model";
 
 const cluster = (name: string, level: HealthLevel, more: Partial<ClusterSummary> = {}): ClusterSummary => ({
   clusterId: name,
@@ -139,19 +139,32 @@ describe("the fleet", () => {
     expect(applyStructuralSharing({ 0: 1 }, [1])).toEqual([1]);
   });
 
-  it("lists incidents above the watch level since a given time, newest first, and whether each has ended", () => {
-    const spans = [
-      { level: "critical", fromMs: 0, untilMs: 10 },
-      { level: "ok", fromMs: 10, untilMs: 50 },
-      { level: "degraded", fromMs: 50, untilMs: 60 },
-      { level: "watch", fromMs: 60, untilMs: 70 },
-      { level: "unknown", fromMs: 70, untilMs: 75 },
-      { level: "degraded", fromMs: 78, untilMs: 80 },
-      { level: "critical", fromMs: 80, untilMs: 90 },
-    ] as const;
-    const endsWith = (now: ClusterSummary): readonly string[] =>
-      listProblemsSince([now], { b: { fullSpan: { fromMs: 0, untilMs: 90 }, spans } }, 20).map(({ end }) => end);
-    expect(endsWith(cluster("b", "critical"))).toEqual(["lasts", "changed", "unseen", "over"]);
-    expect(endsWith(cluster("b", "unknown", { staleAfterMs: 0 }))[0]).toBe("unseen");
+  it("hands over incidents, runs, notes and the problems that have no incident, newest first", () => {
+    const withFinding = (name, level, firstSeenAt) => cluster(name, level, { worstFinding: { level, firstSeenAt } });
+    const down = withFinding("down", "critical", 51);
+    const entries = listHandoverEntries(
+      {
+        fleet: [down, withFinding("backup", "degraded", 40), withFinding("noisy", "watch", 60)],
+        incidents: [{ incidentId: "i", state: "ongoing", began: { atMs: 5 }, detectedMs: 51, clusters: [down] }],
+        runs: [
+          { runId: "old", approvedAt: 9 },
+          { runId: "switchover", approvedAt: 70 },
+        ],
+        notes: [{ atMs: 30, operator: "root", text: "The disk is ordered." }],
+      },
+      10,
+    );
+    expect(entries.map(({ kind, atMs }) => `${kind} ${atMs}`)).toEqual([
+      "run 70",
+      "problem 40",
+      "note 30",
+      "incident 5",
+    ]);
+  });
+
+  it("hands over a period that reaches back to the last visit", () => {
+    const nowMs = 100 * dayMs;
+    const visits = [null, nowMs - 1, nowMs - 3 * dayMs, 1];
+    expect(visits.map((atMs) => chooseHandoverDays(atMs, nowMs))).toEqual([1, 1, 7, 30]);
   });
 });

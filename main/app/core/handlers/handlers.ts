@@ -1,4 +1,5 @@
 import { createIncidentHandlers } from "../../../reporting/incidents/handlers";
+import { createNoteHandlers } from "../../../reporting/incidents/notes";
 import { createJobHandlers, findJobsOverview } from "../../../monitor/jobs/handlers";
 import { createLoadHandlers } from "../../../monitor/activity/handlers";
 import type { IpcRequestHandlers } from "../../../base/ipc/dispatch";
@@ -45,6 +46,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...createRestoreHandlers(deps, helpers),
     ...recoveries,
     ...incidents,
+    ...createNoteHandlers(deps),
     "findings:investigate": async ({ clusterId, maxAgeMs }) => [
       ...(await deps.investigator.investigateNow(helpers.getCluster(clusterId).clusterId, maxAgeMs)),
     ],
