@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { diskSchema } from "./disk";
 import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metric";
 import { messageParamSchema, messageSchema } from "../i18n/message";
 import { consequencesSchema } from "./consequence";
@@ -170,6 +171,8 @@ export const hostHealthAndMetricsSchema = z.object({
    */
   transport: z.object({ how: messageSchema, isOpen: z.boolean() }).nullable(),
   figures: z.array(namedMetricSchema),
+  /** The largest file systems. Absent if none could be read. */
+  disks: z.array(diskSchema).optional(),
 });
 export type HostHealthAndMetrics = z.infer<typeof hostHealthAndMetricsSchema>;
 

@@ -7,7 +7,7 @@ import { messageSchema } from "../../i18n/message";
  * or the cluster's health level. The `no-successor` series is 1 while a leader has no failover candidate.
  */
 export type TimeSeriesSource =
-  | { readonly kind: "member" | "node" | "limit"; readonly name: string; readonly figure: string }
+  | { readonly kind: "member" | "node" | "limit" | "disk"; readonly name: string; readonly figure: string }
   | { readonly kind: "skew"; readonly measure: string }
   | { readonly kind: "level" | "no-successor" };
 
@@ -16,6 +16,7 @@ export function buildSeriesId(of: TimeSeriesSource): string {
     case "member":
     case "node":
     case "limit":
+    case "disk":
       return `${of.kind}/${of.figure}/${of.name}`;
     case "skew":
       return `skew/${of.measure}`;

@@ -1,3 +1,4 @@
+import { buildDiskSeriesId } from "../../../contract/logic/disks";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/history/metric-history";
@@ -41,6 +42,8 @@ export function extractMetricSamples(assessment: Assessment): ReadonlyMap<string
   for (const one of assessment.nodes)
     for (const { name, figure } of one.figures)
       add(buildSeriesId({ kind: "node", name: one.node, figure: name }), figure);
+  for (const { node, disks = [] } of assessment.nodes)
+    for (const { mountedOn, usedRatio } of disks) metrics.set(buildDiskSeriesId(node, mountedOn), usedRatio);
   for (const { measure, skew } of assessment.balances) add(buildSeriesId({ kind: "skew", measure }), skew);
   for (const { lines } of listClusterMetrics(assessment)) for (const { series, figure } of lines) add(series, figure);
   for (const metric of pickKeyMetrics(assessment, listChartMetrics(assessment))) {

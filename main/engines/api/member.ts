@@ -1,4 +1,5 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
+import type { DiskSpace } from "../../../contract/model/disk";
 import type { NamedMetric, Reachability } from "../../../contract/model/health";
 import type { SettingValue } from "../../../contract/model/inventory";
 import type { GreetingProtocol, Probes, Reading, Readings, ServiceCertificate } from "../../remote/probe/probe";
@@ -58,6 +59,8 @@ export interface EngineMember {
   readonly figures: readonly NamedMetric[];
   /** True while the cluster counts on this server for a part of the requests, so that they wait if it is gone. */
   readonly isAwaited?: boolean;
+  /** Only for the engine that monitors the hosts themselves. */
+  readonly disks?: readonly DiskSpace[];
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { DiskSpace } from "../../../contract/model/disk";
 import type { NamedMetric } from "../../../contract/model/health";
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
@@ -37,6 +38,7 @@ export const linuxEngine = defineEngine({
       node: host.node,
       role: createMissingMetric(createMessage("linux/no-role"), null),
       figures: buildHostMetrics(host),
+      disks: host.facts.kind === "value" ? listLargestDisks(host.facts.value.fileSystems) : [],
     })),
   hostActivity: ({ hosts }) =>
     hosts.map(({ node, pulse, programs }) => ({
@@ -114,14 +116,26 @@ function buildPressureMetric({ kernel }: HostSnapshot, part: "io" | "memory"): O
   return extractMetric(kernel, "ratio", ({ stalled }) => stalled[part] ?? createMessage("linux/no-pressure"));
 }
 
-/**
- * Returns the highest disk usage ratio among the data file systems, which the capacity forecast uses. Boot partitions
- * are excluded, because a nearly full `/boot` that never grows would hide the disks that are filling up.
- */
+/** Boot partitions are excluded, because a nearly full `/boot` that never grows would hide the disks that are filling up. */
+function listDataDisks(systems: readonly FileSystem[]): readonly DiskSpace[] {
+  return systems
+    .filter(({ mountedOn }) => !isBootPartition(mountedOn))
+    .map(({ mountedOn, usedBytes, availableBytes }) => {
+      const sizeBytes = usedBytes + availableBytes;
+      return { mountedOn, sizeBytes, usedRatio: usedBytes / Math.max(1, sizeBytes) };
+    });
+}
+
+/** Each has a history, and a host with containers can have hundreds of file systems. */
+const maxDisks = 24;
+
+function listLargestDisks(systems: readonly FileSystem[]): readonly DiskSpace[] {
+  return listDataDisks(systems)
+    .toSorted((one, other) => other.sizeBytes - one.sizeBytes)
+    .slice(0, maxDisks);
+}
+
 function getMaxDiskUsage(systems: readonly FileSystem[]): number | Message {
-  const dataFileSystems = systems.filter(({ mountedOn }) => !isBootPartition(mountedOn));
-  if (dataFileSystems.length === 0) return createMessage("linux/no-file-systems");
-  return Math.max(
-    ...dataFileSystems.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)),
-  );
+  const ratios = listDataDisks(systems).map(({ usedRatio }) => usedRatio);
+  return ratios.length === 0 ? createMessage("linux/no-file-systems") : Math.max(...ratios);
 }

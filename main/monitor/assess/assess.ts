@@ -35,7 +35,8 @@ import { findLimits } from "../../../contract/logic/thresholds";
 import { backupRules } from "./backups";
 import { listClientCheckFindings } from "./client-check";
 import { certificateRules } from "./certificates";
-import { capacityRules, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
+import { buildDiskSeriesId } from "../../../contract/logic/disks";
+import { addDiskGrowth, capacityRules, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
 import { disagreementRules, trackUnexplainedDisagreements } from "./disagreements";
 import { trackDataTransferProgress } from "./move-progress";
@@ -357,16 +358,23 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
   entries: ReturnType<Engine<HF, HP, HS>["members"]>,
   findings: readonly Finding[],
 ): HostHealthAndMetrics[] {
-  return input.cluster.nodes.map(({ node, login }) => ({
-    node,
-    address: login.host,
-    level: getHostLevel(node, findings),
-    reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? {
-      state: "connecting",
-    },
-    transport: input.transports.get(node) ?? null,
-    figures: [...(entries.find((entry) => entry.node === node)?.figures ?? [])],
-  }));
+  return input.cluster.nodes.map(({ node, login }) => {
+    const entry = entries.find((one) => one.node === node);
+    const disks = (entry?.disks ?? []).map((disk) =>
+      addDiskGrowth(disk, input.past?.days.get(buildDiskSeriesId(node, disk.mountedOn)) ?? []),
+    );
+    return {
+      node,
+      address: login.host,
+      level: getHostLevel(node, findings),
+      reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? {
+        state: "connecting",
+      },
+      transport: input.transports.get(node) ?? null,
+      figures: [...(entry?.figures ?? [])],
+      ...(disks.length > 0 && { disks }),
+    };
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Disk, DiskSpace } from "../../../contract/model/disk";
 import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import type { DetectedProblem, HealthRule } from "../../engines/api/rules";
 import { filterMemberAndHostMetrics, type ServerOrHostMetric, type ClusterMetrics } from "./watched-metrics";
@@ -27,27 +28,35 @@ export interface CapacityForecast {
   readonly latestMs: number;
 }
 
-/**
- * Forecasts when a resource, such as a disk, will be full. The growth rate is the median slope between all pairs of
- * daily means (Theil-Sen estimator), so one unusual day does not distort it. Returns null if growth is not steady or
- * the resource will not fill within 30 days.
- */
+/** Forecasts when a resource will be full. Returns null unless it grows steadily and fills within 30 days. */
 export function forecastCapacity(days: readonly DailyMetricMean[], usedRatio: number): CapacityForecast | null {
+  const forecast = extrapolate(days, usedRatio);
+  return typeof forecast === "string" || forecast.inMs > horizonMs ? null : forecast;
+}
+
+export function addDiskGrowth(disk: DiskSpace, days: readonly DailyMetricMean[]): Disk {
+  const forecast = extrapolate(days, disk.usedRatio);
+  if (typeof forecast === "string") return { ...disk, growth: forecast };
+  const { perDay, inMs } = roundForecast(forecast);
+  return { ...disk, growth: { bytesPerDay: Math.round(perDay * disk.sizeBytes), fullInMs: inMs } };
+}
+
+/** The rate is the median slope between all pairs of daily means (Theil-Sen), so one unusual day does not distort it. */
+function extrapolate(days: readonly DailyMetricMean[], usedRatio: number): CapacityForecast | "unmeasured" | "none" {
   const means = days
     .filter(({ coverage }) => coverage >= minDayCoverage)
     .toSorted((one, other) => other.daysAgo - one.daysAgo);
-  if (means.length < minTrendDays || isCleanedUp(means)) return null;
+  if (means.length < minTrendDays) return "unmeasured";
+  if (isCleanedUp(means)) return "none";
   const slopes = means
     .flatMap((one, at) => means.slice(at + 1).map((later) => (later.mean - one.mean) / (one.daysAgo - later.daysAgo)))
     .toSorted((one, other) => one - other);
   const at = (share: number): number => slopes[Math.round(share * (slopes.length - 1))] ?? 0;
   const [lowSlope, perDay, highSlope] = [at(1 / 4), at(1 / 2), at(3 / 4)];
-  if (lowSlope <= 0) return null;
+  if (lowSlope <= 0) return "none";
   const left = Math.max(0, 1 - usedRatio);
   const inMs = (left / perDay) * dayMs;
-  return inMs > horizonMs
-    ? null
-    : { perDay, inMs, earliestMs: (left / highSlope) * dayMs, latestMs: (left / lowSlope) * dayMs };
+  return { perDay, inMs, earliestMs: (left / highSlope) * dayMs, latestMs: (left / lowSlope) * dayMs };
 }
 
 /**

@@ -6,6 +6,8 @@ import { listThroughputMetrics, listAnomalyCheckedMetrics, type ClusterMetrics }
 import { buildSeriesId, type HourlyMetricRange } from "../../../contract/model/history/metric-history";
 import { buildLimitSeriesId, selectFullestLimits } from "../../../contract/logic/limits";
 import type { LimitReading } from "../../../contract/model/limits";
+import { buildDiskSeriesId } from "../../../contract/logic/disks";
+import type { EngineMember } from "../../engines/api/member";
 import type { Clock } from "../../base/clock";
 
 /** Daily trends and hourly baselines change slowly, so they are cached for an hour. */
@@ -21,6 +23,7 @@ export interface MetricBaselines extends Omit<AnomalyHistory, "last"> {
 
 export interface MetricsWithLimits extends ClusterMetrics {
   readonly limits?: readonly LimitReading[];
+  readonly nodes: readonly Pick<EngineMember, "node" | "figures" | "disks">[];
 }
 
 interface MetricHistoryReader {
@@ -39,6 +42,9 @@ export function createMetricHistoryCache(
     const filling = [
       ...listCapacityMetrics(shown).map(({ series }) => series),
       ...selectFullestLimits(shown.limits ?? []).map(buildLimitSeriesId),
+      ...shown.nodes.flatMap(({ node, disks = [] }) =>
+        disks.map(({ mountedOn }) => buildDiskSeriesId(node, mountedOn)),
+      ),
       buildSeriesId({ kind: "no-successor" }),
     ];
     const [days, hours] = await Promise.all([history.days(clusterId, filling), history.hours(clusterId, watched)]);

@@ -5,6 +5,7 @@ import { HealthLevelIcon, useIsPollDataStale } from "../../components/level-icon
 import { MetricValueText } from "../../components/metric-value-text";
 import { useTranslator } from "../../i18n/translator";
 import { navigate } from "../../state/store";
+import { HostDisks } from "./host-disks";
 
 interface Props {
   readonly node: string;
@@ -22,34 +23,37 @@ export function HostFacts({ node, assessments }: Props): ReactElement | null {
     ({ subject }) => subject.kind === "node" && subject.node === node,
   );
   return (
-    <div className="pair">
-      <section className="card pad stack tight" aria-label={t("ui/host.facts")}>
-        <h2>{t("ui/host.facts")}</h2>
-        {findings.map((finding, at) => (
-          <p key={at} className="row">
-            <HealthLevelIcon level={finding.level} /> {translateMessage(getFindingMessage(finding, has))}
-          </p>
-        ))}
-        <dl className="server-facts small">
-          <dt>{t("ui/host.address")}</dt>
-          <dd>{host.address}</dd>
-          {host.figures.map(({ name, figure }) => (
-            <Fragment key={name}>
-              <dt>{t(name)}</dt>
-              <dd>
-                <MetricValueText figure={figure} />
-              </dd>
-            </Fragment>
+    <>
+      <div className="pair">
+        <section className="card pad stack tight" aria-label={t("ui/host.facts")}>
+          <h2>{t("ui/host.facts")}</h2>
+          {findings.map((finding, at) => (
+            <p key={at} className="row">
+              <HealthLevelIcon level={finding.level} /> {translateMessage(getFindingMessage(finding, has))}
+            </p>
           ))}
-        </dl>
-      </section>
-      <section className="card pad stack tight" aria-label={t("ui/host.servers")}>
-        <h2>{t("ui/host.servers")}</h2>
-        {assessments.map((assessment) => (
-          <ClusterServers key={assessment.clusterId} node={node} assessment={assessment} />
-        ))}
-      </section>
-    </div>
+          <dl className="server-facts small">
+            <dt>{t("ui/host.address")}</dt>
+            <dd>{host.address}</dd>
+            {host.figures.map(({ name, figure }) => (
+              <Fragment key={name}>
+                <dt>{t(name)}</dt>
+                <dd>
+                  <MetricValueText figure={figure} />
+                </dd>
+              </Fragment>
+            ))}
+          </dl>
+        </section>
+        <section className="card pad stack tight" aria-label={t("ui/host.servers")}>
+          <h2>{t("ui/host.servers")}</h2>
+          {assessments.map((assessment) => (
+            <ClusterServers key={assessment.clusterId} node={node} assessment={assessment} />
+          ))}
+        </section>
+      </div>
+      {host.disks !== undefined && <HostDisks disks={host.disks} />}
+    </>
   );
 }
 

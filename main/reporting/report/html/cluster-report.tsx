@@ -8,6 +8,7 @@ import { formatJobItem, listJobItems } from "../jobs";
 import { buildReportSummary, type ReportConclusion, type ReportSummary } from "../summary";
 import { Balances } from "./balance";
 import { ConsistencyDetails, ConsistencySummary } from "./consistency";
+import { Disks } from "./disks";
 import { List, Note, Problem, renderDocument, Section, Table, Text, useFormatter } from "./document";
 import { RawResponses, Runs } from "./evidence";
 import { Findings } from "./findings";
@@ -49,6 +50,7 @@ export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrin
       <Section title="report/nodes">
         <MetricTables rows={hosts} />
       </Section>
+      <Disks assessment={assessment} isSummary={false} />
       <Section title="report/balance">
         <Conclusion {...summary.balance} />
         <Balances all={assessment.balances} isSummary={false} />
@@ -95,6 +97,7 @@ export function renderHtmlSummary(report: Report, catalogue: Catalogue): string 
         <Conclusion {...summary.consistency} />
         <ConsistencySummary assessment={assessment} />
       </Section>
+      <Disks assessment={assessment} isSummary />
       <Jobs report={report} />
       <Backups report={report} />
       <Monitoring summary={summary} />

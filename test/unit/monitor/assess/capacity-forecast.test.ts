@@ -1,8 +1,10 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { DailyMetricMean } from "../../../../contract/model/history/metric-history";
+import { describeDiskGrowth } from "../../../../contract/logic/disks";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import {
+  addDiskGrowth,
   listCapacityMetrics,
   forecastCapacity,
   capacityRules,
@@ -28,6 +30,16 @@ it("forecasts steady growth to the day and ignores a single outlier", () => {
   const unusual = steady(0.5, 0.04).map((one) => (one.daysAgo === 3 ? { ...one, mean: 0.95 } : one));
   const filling = forecastCapacity(unusual, 0.8);
   expect((filling?.inMs ?? 0) / dayMs).toBeCloseTo(5, 0);
+});
+
+it.each([
+  [days(0.4, 0.5), "Known after four days of monitoring"],
+  [steady(0.5, 0), "No steady growth"],
+  [steady(0.43, 0.01), "1 GiB a day; full in about 50 days"],
+  [steady(0.5, 0.001), "102 MiB a day; not full within a year"],
+])("describes a disk's growth, also beyond the 30 days of the finding: %#", (history, text) => {
+  const disk = addDiskGrowth({ mountedOn: "/data", sizeBytes: 100 * 2 ** 30, usedRatio: 0.5 }, history);
+  expect(formatMessage(catalogues.en, "en", describeDiskGrowth(disk))).toBe(text);
 });
 
 it("gives no forecast for a disk that is not growing, takes years to fill, or is cleaned up weekly", () => {
