@@ -88,6 +88,12 @@ export function summarizeVerification({
   return { state, result, startedAt, updatedAt, progress, remainingMs, coverage, counts, only, reason, notes };
 }
 
+/** A difference is known until its copy is rebuilt or compared again, so a result without any is out of date. */
+export function markRebuilt(last: VerificationSummary, known: readonly DataDifference[]): VerificationSummary {
+  const isRebuilt = last.state === "done" && last.result === "different" && known.length === 0;
+  return isRebuilt ? { ...last, isRebuiltSince: true } : last;
+}
+
 /** Adds a run's differences to the known ones, and removes those that it has disproved. A skipped copy disproves nothing. */
 export function updateDifferences(known: readonly DataDifference[], run: VerificationRun): DataDifference[] {
   const results = new Map(run.units.map(({ result }) => [result.name, result]));

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Cluster } from "../../../contract/model/inventory";
 import { dataDifferenceSchema, verificationSummarySchema } from "../../../contract/model/verification";
 import type { AnyEngine } from "../../engines/api/engine";
+import { markRebuilt } from "./run-state";
 import { attachKnownDifferences } from "../../engines/shared/verify/known-differences";
 import type { StateStore, StoredDocument } from "../../base/store/state";
 
@@ -73,7 +74,12 @@ export function addComparisonResults(
               .history.find(
                 ({ state, only, result }) => result === "different" || (state === "done" && only.length === 0),
               );
-            return { ...opened.consistency(snapshot), ...(verification && { verification }) };
+            return {
+              ...opened.consistency(snapshot),
+              ...(verification && {
+                verification: markRebuilt(verification, store.read(cluster.clusterId).differences),
+              }),
+            };
           },
         }),
       ),

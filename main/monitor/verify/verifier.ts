@@ -5,7 +5,13 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { VerificationStatus } from "../../../contract/model/verification";
 import type { StoredDocument } from "../../base/store/state";
 import { isLockHeld, tryAcquireLock } from "../../base/store/lock";
-import { summarizeVerification, updateDifferences, verificationRunSchema, type VerificationRun } from "./run-state";
+import {
+  markRebuilt,
+  summarizeVerification,
+  updateDifferences,
+  verificationRunSchema,
+  type VerificationRun,
+} from "./run-state";
 import { RequestError } from "../../base/ipc/dispatch";
 import { createAbortController, type ComparisonDeps } from "./deps";
 import { continueVerification, explainStop } from "./run-verification";
@@ -88,7 +94,8 @@ export function createVerifier(deps: ComparisonDeps): Verifier {
     },
     read: (clusterId) => {
       const isRunning = active.has(clusterId) || isLockHeld(comparisons.getLockPath(clusterId));
-      const { history, everyMs, wanted } = comparisons.read(clusterId);
+      const { history: ended, everyMs, wanted, differences } = comparisons.read(clusterId);
+      const history = ended.map((one, at) => (at === 0 ? markRebuilt(one, differences) : one));
       const run = active.get(clusterId)?.run ?? openFile(clusterId).read();
       if (run === null) return { current: null, units: [], history, everyMs };
       const state = isRunning
@@ -99,7 +106,7 @@ export function createVerifier(deps: ComparisonDeps): Verifier {
             ? "interrupted"
             : run.state;
       return {
-        current: summarizeVerification({ ...run, state }),
+        current: markRebuilt(summarizeVerification({ ...run, state }), differences),
         units: run.units.map(({ result }) => result),
         history,
         everyMs,

@@ -276,8 +276,12 @@ const VerificationFact = memo(function VerificationFact({ clusterId, last }: Ver
     <Fact
       icon={IconEqual}
       label={t("ui/verification.last")}
-      level={last?.result === "different" ? "degraded" : undefined}
-      note={t(last === undefined ? "ui/verification.never.detail" : `verify/result.${last.result}`)}
+      level={last?.result === "different" && !last.isRebuiltSince ? "degraded" : undefined}
+      note={t(
+        last === undefined
+          ? "ui/verification.never.detail"
+          : `verify/result.${last.isRebuiltSince ? "rebuilt" : last.result}`,
+      )}
     >
       <TabLink clusterId={clusterId} page="consistency">
         {last === undefined ? t("ui/verification.never") : <TimeAgo atMs={last.updatedAt} />}

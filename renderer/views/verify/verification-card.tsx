@@ -108,8 +108,10 @@ function CurrentResult({ summary }: { readonly summary: VerificationSummary }): 
   );
 }
 
-function Outcome({ summary: { state, result } }: { readonly summary: VerificationSummary }): ReactElement {
+function Outcome({ summary }: { readonly summary: VerificationSummary }): ReactElement {
   const { t } = useTranslator();
+  const { state, result, isRebuiltSince } = summary;
+  if (isRebuiltSince) return <b>{t("verify/result.rebuilt")}</b>;
   return (
     <b className="told" data-level={state === "done" ? levelByResult[result] : "unknown"}>
       {t(state === "done" ? `verify/result.${result}` : `verify/state.${state}`)}

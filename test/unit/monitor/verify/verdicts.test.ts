@@ -16,6 +16,7 @@ import { describeWithoutData } from "../../../../main/monitor/verify/io";
 import {
   resumeUnits,
   summarizeVerification,
+  markRebuilt,
   updateDifferences,
   type VerificationRun,
 } from "../../../../main/monitor/verify/run-state";
@@ -139,6 +140,13 @@ it("keeps a difference until that copy has been compared again", async () => {
   const equal = await verify(createUnit({ a: "1", b: "1", c: "1" }));
   expect(updateDifferences(known, { ...equal, only: ["other"], units: [] })).toEqual(known);
   expect(updateDifferences(known, equal)).toEqual([]);
+});
+
+it("no longer stands by a difference once its copy has been rebuilt", async () => {
+  const run = { ...(await verify(createUnit({ a: "1", b: "2", c: "1" }))), state: "done" };
+  const summary = summarizeVerification(run);
+  expect(markRebuilt(summary, updateDifferences([], run))).toEqual(summary);
+  expect(markRebuilt(summary, [])).toMatchObject({ result: "different", isRebuiltSince: true });
 });
 
 it.each([
