@@ -73,6 +73,7 @@ export type RecoveryTrait =
   | "pauses-writes"
   /** Its target may be the leader, which is an outage. That counts as planned if the cluster was healthy. */
   | "restarts-leader"
+  | "rolling-restart"
   /** Starts one server, and may be suggested for several at once. A start that decides who leads does not qualify. */
   | "start"
   /** Brings back a leader that has failed and was not replaced. */

@@ -260,6 +260,12 @@ async function useActionsMenu(page: Page): Promise<void> {
   await see(page.getByRole("tab")).toHaveText(["Health", "Balance", "Consistency", "Activity", "Logs", "Backups"]);
   await choose("Switch over", "Switch over to pg-3…");
   await see(page.getByRole("heading", { name: "Switch over to pg-3" })).toBeVisible();
+  await findActionsButton(page).click();
+  await see(page.getByRole("menuitem", { name: /restart/i })).toHaveText(["Restart"]);
+  await page.getByRole("menuitem", { name: "Restart" }).click();
+  await see(page.getByRole("menuitem", { name: /^Restart (all servers|pg-2)/ })).toHaveCount(2);
+  await page.keyboard.press("Escape");
+  await see(page.getByRole("menu")).toBeHidden();
   // Another choice replaces the plan under review.
   await choose("Automatic recovery");
   await see(page.getByRole("radiogroup", { name: /^Fail over when/ })).toBeInViewport();

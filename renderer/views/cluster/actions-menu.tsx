@@ -9,7 +9,7 @@ import { useIsPollDataStale } from "../../components/level-icon";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { reachControl } from "../../state/reach-control";
-import type { Route } from "../../state/route";
+import type { RecoveryActionAndTarget, Route } from "../../state/route";
 import { useRecoveryRefusal } from "../../state/server-link";
 import { navigate, useStore } from "../../state/store";
 import { RecoveryRiskLabel } from "../recovery/offers";
@@ -84,6 +84,8 @@ function ActionItems({
   if (refusal !== null) return <Menu.Label>{translateMessage(refusal)}</Menu.Label>;
   if (isStale) return <Menu.Label>{t("ui/actions.stale")}</Menu.Label>;
   const canSwitchOver = groups.some(({ offers }) => offers.some((one) => hasRecoveryTrait(one, "switchover")));
+  const isPlainRestart = (offer: RecoveryActionAvailability): boolean =>
+    isRestart(offer) && !suggested.has(offer.action);
   const openAutomatic = (): void => {
     navigate(page);
     reachControl(["automatic"], true);
@@ -93,9 +95,20 @@ function ActionItems({
       {groups.map(({ code, offers }) => (
         <Fragment key={code}>
           <Menu.Label>{t(code)}</Menu.Label>
-          {offers.map((offer) => (
-            <OfferItem key={offer.action} offer={offer} suggested={suggested.get(offer.action)} page={page} />
-          ))}
+          {offers
+            .filter((offer) => !isPlainRestart(offer))
+            .map((offer) => (
+              <OfferItem
+                key={offer.action}
+                label={t(offer.action)}
+                offers={[offer]}
+                suggested={suggested.get(offer.action)}
+                page={page}
+              />
+            ))}
+          {offers.some(isPlainRestart) && (
+            <OfferItem label={t("ui/actions.restart")} offers={offers.filter(isPlainRestart)} page={page} />
+          )}
         </Fragment>
       ))}
       {groups.length > 0 && <Menu.Divider />}
@@ -109,25 +122,37 @@ function ActionItems({
   );
 }
 
+function isRestart(offer: RecoveryActionAvailability): boolean {
+  return (
+    hasRecoveryTrait(offer, "rolling-restart", "restarts-leader") || offer.targets.some(({ isRunning }) => isRunning)
+  );
+}
+
 interface OfferItemProps {
-  readonly offer: RecoveryActionAvailability;
-  readonly suggested: string | undefined;
+  readonly label: string;
+  readonly offers: readonly RecoveryActionAvailability[];
+  readonly suggested?: string | undefined;
   readonly page: ActionsRoute;
 }
 
-/** A recovery with one evident target opens its plan. Any other unfolds its targets. */
-function OfferItem({ offer: { action, risk, targets }, suggested, page }: OfferItemProps): ReactElement {
+/** An item with one evident target opens its plan. Any other unfolds its targets. */
+function OfferItem({ label, offers, suggested, page }: OfferItemProps): ReactElement {
   const { t } = useTranslator();
   const { title } = useActionLabels();
   const [isOpen, setOpen] = useState(false);
-  const open = targets.filter(({ objections }) => objections.length === 0).map(({ target }) => target);
-  const evident = suggested ?? (open.length === 1 ? open[0] : undefined);
-  const plan = (target: string): void => navigate({ ...page, wanted: { action, target } });
-  const warning = risk === "R3" && <RecoveryRiskLabel risk={risk} />;
+  // A rolling restart has a single target, which a long list of servers must not push out of sight.
+  const open = offers
+    .toSorted((one, other) => one.targets.length - other.targets.length)
+    .flatMap(({ action, targets }) =>
+      targets.filter(({ objections }) => objections.length === 0).map(({ target }) => ({ action, target })),
+    );
+  const evident = open.length === 1 ? open[0] : open.find(({ target }) => target === suggested);
+  const plan = (wanted: RecoveryActionAndTarget): void => navigate({ ...page, wanted });
+  const warning = offers.some(({ risk }) => risk === "R3") && <RecoveryRiskLabel risk="R3" />;
   if (evident !== undefined)
     return (
       <Menu.Item rightSection={warning} onClick={() => plan(evident)}>
-        {title({ action, target: evident })}…
+        {title(evident)}…
       </Menu.Item>
     );
   const Sign = isOpen ? IconChevronDown : IconChevronRight;
@@ -144,12 +169,12 @@ function OfferItem({ offer: { action, risk, targets }, suggested, page }: OfferI
         }
         onClick={() => setOpen(!isOpen)}
       >
-        {t(action)}
+        {label}
       </Menu.Item>
       {isOpen &&
-        open.slice(0, maxTargets).map((target) => (
-          <Menu.Item key={target} pl="xl" onClick={() => plan(target)}>
-            {title({ action, target })}…
+        open.slice(0, maxTargets).map((one) => (
+          <Menu.Item key={`${one.action} ${one.target}`} pl="xl" onClick={() => plan(one)}>
+            {title(one)}…
           </Menu.Item>
         ))}
       {isOpen && open.length > maxTargets && (

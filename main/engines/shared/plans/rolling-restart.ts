@@ -117,6 +117,7 @@ export function createRollingRestartAction<S>({
     verifyWithinMs: 120_000,
     targets: () => [{ target: allMembersTarget, blockers: [] }],
     ...action,
+    traits: ["rolling-restart", ...(action.traits ?? [])],
     listSyncConditions: () => (between === undefined ? [] : [between.holds()]),
     blockers: (snapshot) => {
       const healthBlocker = between?.check?.(snapshot) ?? null;
