@@ -127,6 +127,7 @@ test("shows the impact of stopping a host and the action that hands over its rol
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
   await expect(page.getByRole("region", { name: "This host" })).toContainText(/Address.*Highest disk usage\d+/);
   await expect(page.getByRole("region", { name: "What runs here" })).toContainText("demo");
+  await expect(page.getByRole("region", { name: "Disks" })).toContainText(/\d%.*Known after four days of monitoring/);
   // The embedded cluster's data is in the temporary directory, so none of its servers would come back.
   await expect(page.getByText("Stopping this host would require manual intervention.")).toBeVisible();
   await expect(page.getByText(/^keel-2 keeps data /)).toBeVisible();
@@ -192,7 +193,8 @@ test("the report includes the timeline, in HTML and in PDF", async () => {
     return readFileSync(path, "latin1");
   };
   const html = await written("html", () => exportReportAs(page, "HTML"));
-  for (const reported of ["Fail over", "Rejoin as standby", "pg_ctl promote"]) expect(html).toContain(reported);
+  for (const reported of ["Fail over", "Rejoin as standby", "pg_ctl promote", "Mounted on"])
+    expect(html).toContain(reported);
   const summary = await written("pdf", async () => {
     await page.getByRole("button", { name: "Report", exact: true }).click();
     await expect(page.getByRole("menuitem")).toHaveText(["PDF of the last 24 hours", "More…"]);
@@ -227,13 +229,34 @@ function pagesOf(pdf: string): number {
   return [...pdf.matchAll(/\/Type \/Page\b/g)].length;
 }
 
+test("Fleet hands over the outage, the runs and a note", detail, async () => {
+  const { page } = world();
+  const openFleet = () => page.getByRole("navigation").getByRole("button", { name: "Fleet" }).click();
+  const handover = page.getByRole("region", { name: "Handover" });
+  await openFleet();
+  await handover.getByLabel("New note").fill("The <b>disk</b> of keel-1 is ordered.");
+  await page.getByRole("navigation").getByRole("button", { name: "Hosts" }).click();
+  await openFleet();
+  await handover.getByLabel("New note").press("Enter");
+  await expect(handover.getByRole("listitem")).toContainText([
+    "The <b>disk</b> of keel-1 is ordered.",
+    "approved: Rejoin keel-1 as a standby",
+    "approved: Fail over to keel-2",
+    /keel-1.*refused for/,
+  ]);
+  await expect(handover.getByLabel("New note")).toHaveValue("");
+  await saveScreenshot(page, "11-handover");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+  await page.getByRole("navigation").getByRole("button", { name: /demo/ }).click();
+});
+
 test("language and colour scheme settings apply immediately", detail, async () => {
   const { page } = world();
   await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await page.getByText("Dark", { exact: true }).click();
   await page.getByText("简体中文").click();
   await expect(page.getByRole("heading", { name: "设置" })).toBeVisible();
-  await page.getByRole("button", { name: /demo/ }).click();
+  await page.getByRole("navigation").getByRole("button", { name: /demo/ }).click();
   await expect(page.getByRole("tab", { name: "健康" })).toBeVisible();
   await saveScreenshot(page, "11-dark-chinese");
   expect(await findAccessibilityProblems(page)).toEqual([]);
