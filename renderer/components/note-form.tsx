@@ -7,7 +7,7 @@ import { useDraft } from "../state/drafts";
 interface NoteFormProps {
   /** Names the draft, which survives a change of page. */
   readonly draftKey: string;
-  readonly send: (text: string) => Promise<RequestReply<"notes:write">>;
+  readonly send: (text: string) => Promise<RequestReply<"handover:note">>;
   readonly reload: () => void;
 }
 
@@ -16,7 +16,7 @@ export function NoteForm({ draftKey, send, reload }: NoteFormProps): ReactElemen
   const { t, translateMessage } = useTranslator();
   const [draft, setDraft] = useDraft(draftKey);
   const [isSaving, setSaving] = useState(false);
-  const [reply, setReply] = useState<RequestReply<"notes:write"> | null>(null);
+  const [reply, setReply] = useState<RequestReply<"handover:note"> | null>(null);
   const isEmpty = draft.trim() === "";
   const save = async (): Promise<void> => {
     if (isEmpty || isSaving) return;

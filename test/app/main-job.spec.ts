@@ -242,7 +242,7 @@ test("Fleet hands over the outage, the runs and a note", detail, async () => {
     "The <b>disk</b> of keel-1 is ordered.",
     "approved: Rejoin keel-1 as a standby",
     "approved: Fail over to keel-2",
-    /keel-1.*refused for/,
+    "keel-1 stopped; no writes for about",
   ]);
   await expect(handover.getByLabel("New note")).toHaveValue("");
   await saveScreenshot(page, "11-handover");

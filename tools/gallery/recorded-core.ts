@@ -145,7 +145,7 @@ export const recordedHandlers: RequestHandlers = {
     ),
   "past:read": ({ clusterId, ...window }, options) =>
     buildPast(clusterId, window, options).then(({ history }) => history),
-  "notes:list": () => [
+  "handover:list": () => [
     { atMs: getGalleryTimeMs() - 7_200_000, operator: "admin", text: "The storage team replaces a disk at 22:00." },
   ],
   "incidents:list": async ({ clusterId }, options) => ({

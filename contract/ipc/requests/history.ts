@@ -57,8 +57,8 @@ export const historyRequests = {
     changedNoteSchema,
   ]),
   /** Lists the notes that belong to no incident. */
-  "notes:list": defineRequest(() => [z.object({ fromMs: z.number() }).strict(), z.array(noteSchema)]),
-  "notes:write": defineRequest(() => [z.object({ text: z.string().max(4_000) }).strict(), changedNoteSchema]),
+  "handover:list": defineRequest(() => [z.object({ fromMs: z.number() }).strict(), z.array(noteSchema)]),
+  "handover:note": defineRequest(() => [z.object({ text: z.string().max(4_000) }).strict(), changedNoteSchema]),
   "incident:export": defineRequest(() => [
     z
       .object({

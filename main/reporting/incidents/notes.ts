@@ -17,17 +17,17 @@ export function requireNoteText(typed: string): void {
 }
 
 /** The writer must learn that something like a password was removed. */
-export function describeChangedNote({ text }: Note, typed: string): RequestOutput<"notes:write"> {
+export function describeChangedNote({ text }: Note, typed: string): RequestOutput<"handover:note"> {
   return text === typed.trim() ? undefined : { savedText: text };
 }
 
 /** Creates the handlers for the notes that belong to no incident. */
 export function createNoteHandlers(
   deps: Pick<Services, "clock" | "operator" | "notes">,
-): Pick<IpcRequestHandlers, `notes:${"list" | "write"}`> {
+): Pick<IpcRequestHandlers, `handover:${"list" | "note"}`> {
   return {
-    "notes:list": ({ fromMs }) => Promise.resolve(deps.notes.read().filter(({ atMs }) => atMs >= fromMs)),
-    "notes:write": async ({ text }) => {
+    "handover:list": ({ fromMs }) => Promise.resolve(deps.notes.read().filter(({ atMs }) => atMs >= fromMs)),
+    "handover:note": async ({ text }) => {
       requireNoteText(text);
       const note = createNote(deps, text);
       await deps.notes.update((all) => [...all, note].slice(-maxNotes));

@@ -32,7 +32,7 @@ export function Handover({ fleet }: { readonly fleet: readonly ClusterSummary[] 
   const listed = useRefreshedReply(`${days} ${levels}`, incidentRefreshMs, () =>
     request("incidents:list", { clusterId: null, fromMs }),
   );
-  const noted = useRefreshedReply(`${days} ${revision}`, minuteMs, () => request("notes:list", { fromMs }));
+  const noted = useRefreshedReply(`${days} ${revision}`, minuteMs, () => request("handover:list", { fromMs }));
 
   const { incidents, problems } = listed?.ok ? listed.value : { incidents: [], problems: [] };
   const failures = [listed, noted].flatMap((reply) => (reply?.ok === false ? reply.sentence : (reply?.failure ?? [])));
@@ -51,10 +51,10 @@ export function Handover({ fleet }: { readonly fleet: readonly ClusterSummary[] 
           ))}
         </div>
       </div>
-      <NeedsRole request="notes:write">
+      <NeedsRole request="handover:note">
         <NoteForm
           draftKey="handover"
-          send={(text) => request("notes:write", { text })}
+          send={(text) => request("handover:note", { text })}
           reload={() => setRevision((count) => count + 1)}
         />
       </NeedsRole>

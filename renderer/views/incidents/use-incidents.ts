@@ -7,7 +7,7 @@ import { useStore } from "../../state/store";
 
 const refreshIntervalMs = 10_000;
 
-type Reply = RequestReply<"incidents:list"> | RequestReply<"incident:read"> | RequestReply<"notes:list">;
+type Reply = RequestReply<"incidents:list"> | RequestReply<"incident:read"> | RequestReply<"handover:list">;
 /** `failure` is set on the last good reply if a later refresh has failed. */
 type Refreshed<T> = T & { readonly failure?: Message };
 

@@ -149,7 +149,7 @@ async function causeIncident(lab, evenkeel, { leader, unit }, clusterId) {
 async function typeNotes({ ask }, { clusterId, incidentId, node }) {
   const forMs = 3_600_000;
   await ask("incident:note", { incidentId, text: typeReason("note") });
-  await ask("notes:write", { text: typeReason("note") });
+  await ask("handover:note", { text: typeReason("note") });
   await ask("cluster:mute", { clusterId, untilMs: Date.now() + forMs, reason: typeReason("mute") });
   await ask("maintenance:begin", { node, forMs, reason: typeReason("maintenance") });
   await ask("windows:schedule", {

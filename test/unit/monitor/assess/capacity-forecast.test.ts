@@ -35,7 +35,7 @@ it("forecasts steady growth to the day and ignores a single outlier", () => {
 it.each([
   [days(0.4, 0.5), "Known after four days of monitoring"],
   [steady(0.5, 0), "No steady growth"],
-  [steady(0.43, 0.01), "1 GiB a day; full in about 50 days"],
+  [steady(0.43, 0.01), "1 GiB a day; full in about 50 d"],
   [steady(0.5, 0.001), "102 MiB a day; not full within a year"],
 ])("describes a disk's growth, also beyond the 30 days of the finding: %#", (history, text) => {
   const disk = addDiskGrowth({ mountedOn: "/data", sizeBytes: 100 * 2 ** 30, usedRatio: 0.5 }, history);
