@@ -56,6 +56,8 @@ it("every page is accessible in both colour schemes, and no Chinese text is clip
         ),
       );
       await page.getByText(place.kind === "fleet" ? "Stale: last updated" : "Topology").waitFor();
+      // Leaving a page that is still loading would fail its requests.
+      await waitUntilQuiet();
       expect
         .soft(
           await page.getByRole("button", { name: /Start pg-1|Fail over/ }).count(),
