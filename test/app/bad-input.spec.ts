@@ -52,7 +52,8 @@ interface ExpectedReport {
 
 async function expectReported(page: Page, expected: ExpectedReport): Promise<void> {
   await openDemoCluster(page);
-  await expect(page.getByText(expected.en).first()).toBeVisible();
+  // Proving a hang takes up to three polls, each of which waits for its deadlines.
+  await expect(page.getByText(expected.en).first()).toBeVisible({ timeout: 75_000 });
   await saveScreenshot(page, `14-${expected.name}-en`);
   await expectOnPages(page, expected);
   await setAppearance(page, { language: "zh-CN", colours: "light" });

@@ -16,6 +16,8 @@ test("every page is drawn without an error in Debian's Chromium", { timeout: 900
       else await page.goto(buildFrameUrl(address, options, place));
       loadedRun = run;
       await page.locator("[data-drawn]").waitFor({ state: "attached" });
+      // On a busy machine, React can take longer to draw a loaded view than the requests stay quiet.
+      await page.getByRole("main").locator("h1, h2").first().waitFor({ state: "attached" });
       await waitUntilQuiet();
       expect.soft(await page.getByRole("main").innerText(), name).toMatch(/\w+/);
     }

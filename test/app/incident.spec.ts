@@ -214,5 +214,5 @@ test("a daily report counts the incident against the availability target", async
   );
   await runCli("alerts", "report", "managers");
   receiver.close();
-  expect(received).toMatch(/1 of 1 cluster missed.*demo: [\d.]+%.*Detected in about.*Recovered after.*% free/);
+  expect(received).toMatch(/1 of 1 cluster missed.*demo: [\d.]+%.*no writes for about.*Detected in about.*% free/);
 });

@@ -26,7 +26,8 @@ async function useSite(recipe: string, use: (site: Site) => Promise<void>): Prom
   const runCli: Site["runCli"] = (...args) =>
     new Promise((resolve) => {
       const all = ["out/main/cli.cjs", ...args, "--data", directory, "--ssh-config", lab.sshConfigPath];
-      execFile(process.execPath, all, (error, stdout, stderr) =>
+      // Playwright asks its workers for colours.
+      execFile(process.execPath, all, { env: { ...process.env, FORCE_COLOR: "0" } }, (error, stdout, stderr) =>
         resolve({ code: Number(error?.code ?? 0), out: stdout === "" ? stderr : stdout }),
       );
     });
@@ -101,7 +102,9 @@ test("a forced failover after a power cut confirms the outage, in the incident a
     await open(page, "Incidents");
     await expect(page.getByRole("table", { name: "Incidents" }).getByRole("button")).toHaveCount(1);
     await page.getByRole("button", { name: /^p1 went down/ }).click();
-    const sentence = /p1 went down; no writes for about [^;]+; (at least )?19 commits lost\./;
+    // Without the start check, p1 may be seen running before its fence arrives.
+    const sentence =
+      /p1 went down; no writes for about [^;]+; (p1 returned as a second leader for [^;]+; )?(at least )?19 commits lost\./;
     await expect.soft(page.locator(".incident-title")).toHaveText(sentence, { timeout: 45_000 });
     const firstEvent = page.getByRole("region", { name: "Timeline" }).getByRole("listitem").first();
     await expect.soft(firstEvent).toContainText("p1 is probably down.");

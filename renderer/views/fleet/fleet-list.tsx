@@ -138,7 +138,9 @@ export function FleetList({ groups: statusGroups, cards }: FleetListProps): Reac
   );
 }
 
-function showsFigures({ worstFinding }: ClusterSummary): boolean {
+function showsFigures(cluster: ClusterSummary): boolean {
+  const { worstFinding } = cluster;
+  if (isStoppedOnPurpose(cluster)) return false;
   return worstFinding === null || worstFinding.level === "watch" || worstFinding.level === "degraded";
 }
 

@@ -119,7 +119,8 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     expect(text()).toMatch(
       /^Plan for demo: .*\n {2}Data at risk +None\n.*synchronous_commit.*\n {2}Interruption +Ends the outage\n/,
     );
-    expect(text()).not.toMatch(/^ +\| /m);
+    expect(text()).toMatch(/Promote keel-2 \(on keel-2, as \w+; cannot be undone\)\n +\| \S*pg_ctl promote /);
+    expect(text()).not.toContain("Done when:");
     child.stdin.write("?\n");
     await waitFor(/Promote keel-2\n.*\n +\| [^]*to run this plan: $/);
     child.stdin.write(`${plan.confirmation}\n`);

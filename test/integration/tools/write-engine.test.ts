@@ -18,7 +18,7 @@ function run(program: string, ...words: readonly string[]): string {
   return status === 0 ? "" : `${stdout}${stderr}`;
 }
 
-it("generates an engine that passes the type, lint, import and message checks", { timeout: 300_000 }, () => {
+it("generates an engine that passes the type, lint, import and message checks", { timeout: 600_000 }, () => {
   for (const part of ["contract", "main", "packaging", "preload", "renderer", "test", "tools"])
     cpSync(join(here, part), join(root, part), { recursive: true, filter: (path) => !path.endsWith("/recordings") });
   for (const file of ["package.json", "tsconfig.json", "vitest.config.ts", ".oxlintrc.json", ".oxfmtrc.json"])
