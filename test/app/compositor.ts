@@ -19,8 +19,13 @@ export function hasCompositorTools(): boolean {
 /** The display that Playwright's global setup provides. */
 export function useX11(): Promise<Compositor> {
   // 0x400004 "Evenkeel": ("evenkeel" "Evenkeel")  1280x800+80+50  +80+50
-  const listWindows = () =>
-    execFileSync("xwininfo", ["-root", "-tree"], { encoding: "utf8" }).match(/0x\w+(?= "Evenkeel":)/g) ?? [];
+  const listWindows = (): readonly string[] => {
+    const { status, stdout, stderr } = spawnSync("xwininfo", ["-root", "-tree"], { encoding: "utf8" });
+    // The listing fails if any window closes meanwhile.
+    if (/X Error: \d+: Bad (Drawable|Window)/.test(stderr)) return listWindows();
+    if (status !== 0) throw new Error(`xwininfo failed: ${stderr}`);
+    return stdout.match(/0x\w+(?= "Evenkeel":)/g) ?? [];
+  };
   const isViewable = (id: string) =>
     String(spawnSync("xwininfo", ["-id", id]).stdout).includes("Map State: IsViewable");
   return Promise.resolve({

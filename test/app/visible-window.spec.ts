@@ -10,9 +10,8 @@ test.skip(!hasCompositorTools(), "weston and xwininfo are not installed (Debian:
 let directory: string;
 let compositor: Compositor;
 
-/** xwininfo fails if a window closes while it lists them, and `expect.poll` would not try again after that. */
 function expectWindowShown(isShown) {
-  return expect(() => expect(compositor.showsWindow()).toBe(isShown)).toPass({ timeout: 60_000 });
+  return expect.poll(compositor.showsWindow, { timeout: 60_000 }).toBe(isShown);
 }
 
 test.beforeEach(() => {
