@@ -7,6 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
 import { alertChannelDefaults } from "../../contract/model/alerts";
 import { defaultPreferences } from "../../contract/model/preferences";
+import { loadSqlite } from "../../main/base/store/sqlite-driver";
 import { startBuiltWatch } from "../../tools/bench/built-watch";
 import { startFleetSshd, writeFleetSshConfig } from "../../tools/bench/watched-fleet";
 import { findFreePort } from "../../tools/lab/free-port";
@@ -77,6 +78,8 @@ it("a core that may run for long has loaded every chunk that it can need", () =>
   // with this printer: the command that asks for one does. `build` and `replace-files` are a migration, which precedes the core.
   expect(new Set(unloaded.map((name) => name.replace(/(?:-[\w-]{8})?\.cjs$/, "")))).toEqual(
     new Set([
+      // The proxy library would load this for a kind of login that Evenkeel does not turn on.
+      "__vite-optional-peer-dep_kerberos_proxy-agent-negotiate",
       "build",
       "config-files",
       "core-process",
@@ -139,6 +142,15 @@ it("names the limit for an ssh_config with too many hosts", () => {
   });
 });
 
+/** A process that is stopped within a commit would keep the database locked. */
+async function stopOutsideCommit({ pid, directory: data }) {
+  const database = new (loadSqlite().DatabaseSync)(join(data, "state.sqlite"));
+  database.exec("PRAGMA busy_timeout = 30000; BEGIN EXCLUSIVE");
+  process.kill(pid, "SIGSTOP");
+  await expect.poll(() => readFileSync(`/proc/${pid}/status`, "utf8")).toMatch(/^State:\s+T/m);
+  database.close();
+}
+
 it.skipIf(getRedisServerPath() === null)(
   "check uses a running watch while its readings are current, and says when it is late",
   async ({ onTestFinished }) => {
@@ -177,7 +189,7 @@ it.skipIf(getRedisServerPath() === null)(
 
     // A stopped process misses its poll, as an overloaded one does.
     await watch.ask("cluster:refresh", { clusterId: "kv" });
-    process.kill(watch.pid, "SIGSTOP");
+    await stopOutsideCommit(watch);
     writeRecord(watch.directory, "preferences", { ...defaultPreferences, cycleSeconds: 20 });
     await pause(16_000).finally(() => process.kill(watch.pid, "SIGCONT"));
     const readRow = async () => (await watch.ask("fleet:read", undefined))[0];
@@ -195,19 +207,15 @@ it.skipIf(getRedisServerPath() === null)(
   },
 );
 
-it("says what to do if the address space is too small for the SSH library, and that advice works", () => {
+it("runs under a limit on its address space", () => {
   const list = join(directory, "hosts.csv");
   writeFileSync(list, "name,address\ndb1,192.0.2.11\n");
   const args = ["out/main/cli.cjs", "import", list, "--accept", "--data", join(directory, "limited")];
-  const runLimited = (NODE_OPTIONS) =>
-    spawnSync("sh", ["-c", 'ulimit -v 8000000 && exec "$@"', "sh", process.execPath, ...args], {
-      encoding: "utf8",
-      env: { ...process.env, NODE_OPTIONS },
-    });
-  const { status, stdout, stderr } = runLimited("");
-  expect([status, stdout]).toEqual([3, expect.stringContaining("ulimit -v")]);
-  expect(stderr).not.toMatch(/^\s+at /m);
-  expect(runLimited(/NODE_OPTIONS=(\S+)\./.exec(stdout)[1])).toMatchObject({ status: 0 });
+  const script = 'ulimit -v 8000000 && exec "$@"';
+  expect(spawnSync("sh", ["-c", script, "sh", process.execPath, ...args], { encoding: "utf8" })).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("Applied: 1 new"),
+  });
 });
 
 it("ends mcp with an error after a request that is too large, and without one at the end of its input", () => {

@@ -16,26 +16,14 @@ const { stdout, stderr, flush } =
     ? openStreamsToParentProcess(port)
     : watchStreamErrors(process.stdout, openStandardError());
 
-/** The SSH library uses WebAssembly, for which Node reserves far more address space than it will use. */
-const addressSpaceAdvice =
-  "Evenkeel needs more address space than its limit (ulimit -v, or LimitAS in a unit) allows. " +
-  "Remove that limit, or set NODE_OPTIONS=--disable-wasm-trap-handler.";
-
-function describeCrash(error: unknown): { readonly summary: string; readonly details: string } {
-  const message = error instanceof Error ? error.message : String(error);
-  if (message.includes("Cannot allocate Wasm memory")) return { summary: addressSpaceAdvice, details: "" };
-  const details = error instanceof Error ? (error.stack ?? message) : message;
-  return { summary: message.split("\n")[0] ?? "", details: `${details}\n` };
-}
-
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
  * system.
  */
 function exitOnCrash(error: unknown): void {
-  const { summary, details } = describeCrash(error);
-  stdout.write(`EVENKEEL UNKNOWN - ${summary}\n`);
-  stderr.write(details);
+  const message = error instanceof Error ? error.message : String(error);
+  stdout.write(`EVENKEEL UNKNOWN - ${message.split("\n")[0] ?? ""}\n`);
+  stderr.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   process.exit(3);
 }
 // From Electron 37, a utility process only warns of a rejection.
