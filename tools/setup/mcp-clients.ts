@@ -4,7 +4,6 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { buildNpmCommand } from "./package-command.mjs";
 
-/** Version 2 needs Node 22. */
 const inspectorVersion = "1.0.5";
 const pythonSdkVersion = "2.4.1";
 

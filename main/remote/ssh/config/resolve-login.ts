@@ -194,7 +194,7 @@ function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (Reason
   const one = (keyword: string): string => found.get(keyword)?.[0]?.words[0] ?? "";
   const isConfigured = (keyword: string): boolean => !["", "none"].includes(one(keyword).toLowerCase());
   const exchanges = one("kexalgorithms");
-  // Detect a KexAlgorithms list that allows only post-quantum algorithms, which ssh2 lacks. A list that starts with +,
+  // Detect a KexAlgorithms list that allows only post-quantum algorithms, which ssh2 may lack. A list that starts with +,
   // - or ^ does not count, because it only modifies OpenSSH's defaults.
   const isPostQuantum = exchanges !== "" && exchanges.split(",").every((name) => /^(?:sntrup|mlkem)\d+/.test(name));
   const methods = one("preferredauthentications").toLowerCase().split(",");
