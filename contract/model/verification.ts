@@ -53,8 +53,8 @@ export const verificationSummarySchema = z.object({
   state: z.enum(["running", "paused", "interrupted", "stopped", "done"]),
   /** `partial`: no difference was found, but not everything was compared. `unknown`: nothing was compared. */
   result: z.enum(["equal", "different", "partial", "unknown"]),
-  /** Set if every copy that differed has been rebuilt since. */
-  isRebuiltSince: z.literal(true).optional(),
+  /** Set if every copy that differed has since been rebuilt, or found equal by a verification of some tables. */
+  isRepairedSince: z.literal(true).optional(),
   startedAt: z.number(),
   updatedAt: z.number(),
   progress: z.number(),

@@ -89,9 +89,9 @@ export function summarizeVerification({
 }
 
 /** A difference is known until its copy is rebuilt or compared again, so a result without any is out of date. */
-export function markRebuilt(last: VerificationSummary, known: readonly DataDifference[]): VerificationSummary {
-  const isRebuilt = last.state === "done" && last.result === "different" && known.length === 0;
-  return isRebuilt ? { ...last, isRebuiltSince: true } : last;
+export function markRepaired(last: VerificationSummary, known: readonly DataDifference[]): VerificationSummary {
+  const isRepaired = last.state === "done" && last.result === "different" && known.length === 0;
+  return isRepaired ? { ...last, isRepairedSince: true } : last;
 }
 
 /** Adds a run's differences to the known ones, and removes those that it has disproved. A skipped copy disproves nothing. */

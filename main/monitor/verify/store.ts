@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Cluster } from "../../../contract/model/inventory";
 import { dataDifferenceSchema, verificationSummarySchema } from "../../../contract/model/verification";
 import type { AnyEngine } from "../../engines/api/engine";
-import { markRebuilt } from "./run-state";
+import { markRepaired } from "./run-state";
 import { attachKnownDifferences } from "../../engines/shared/verify/known-differences";
 import type { StateStore, StoredDocument } from "../../base/store/state";
 
@@ -77,7 +77,7 @@ export function addComparisonResults(
             return {
               ...opened.consistency(snapshot),
               ...(verification && {
-                verification: markRebuilt(verification, store.read(cluster.clusterId).differences),
+                verification: markRepaired(verification, store.read(cluster.clusterId).differences),
               }),
             };
           },

@@ -6,7 +6,7 @@ import type { VerificationStatus } from "../../../contract/model/verification";
 import type { StoredDocument } from "../../base/store/state";
 import { isLockHeld, tryAcquireLock } from "../../base/store/lock";
 import {
-  markRebuilt,
+  markRepaired,
   summarizeVerification,
   updateDifferences,
   verificationRunSchema,
@@ -95,7 +95,7 @@ export function createVerifier(deps: ComparisonDeps): Verifier {
     read: (clusterId) => {
       const isRunning = active.has(clusterId) || isLockHeld(comparisons.getLockPath(clusterId));
       const { history: ended, everyMs, wanted, differences } = comparisons.read(clusterId);
-      const history = ended.map((one, at) => (at === 0 ? markRebuilt(one, differences) : one));
+      const history = ended.map((one, at) => (at === 0 ? markRepaired(one, differences) : one));
       const run = active.get(clusterId)?.run ?? openFile(clusterId).read();
       if (run === null) return { current: null, units: [], history, everyMs };
       const state = isRunning
@@ -106,7 +106,7 @@ export function createVerifier(deps: ComparisonDeps): Verifier {
             ? "interrupted"
             : run.state;
       return {
-        current: markRebuilt(summarizeVerification({ ...run, state }), differences),
+        current: markRepaired(summarizeVerification({ ...run, state }), differences),
         units: run.units.map(({ result }) => result),
         history,
         everyMs,

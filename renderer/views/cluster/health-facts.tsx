@@ -276,11 +276,11 @@ const VerificationFact = memo(function VerificationFact({ clusterId, last }: Ver
     <Fact
       icon={IconEqual}
       label={t("ui/verification.last")}
-      level={last?.result === "different" && !last.isRebuiltSince ? "degraded" : undefined}
+      level={last?.result === "different" && !last.isRepairedSince ? "degraded" : undefined}
       note={t(
         last === undefined
           ? "ui/verification.never.detail"
-          : `verify/result.${last.isRebuiltSince ? "rebuilt" : last.result}`,
+          : `verify/result.${last.isRepairedSince ? "repaired" : last.result}`,
       )}
     >
       <TabLink clusterId={clusterId} page="consistency">

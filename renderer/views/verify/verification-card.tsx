@@ -110,8 +110,8 @@ function CurrentResult({ summary }: { readonly summary: VerificationSummary }): 
 
 function Outcome({ summary }: { readonly summary: VerificationSummary }): ReactElement {
   const { t } = useTranslator();
-  const { state, result, isRebuiltSince } = summary;
-  if (isRebuiltSince) return <b>{t("verify/result.rebuilt")}</b>;
+  const { state, result, isRepairedSince } = summary;
+  if (isRepairedSince) return <b>{t("verify/result.repaired")}</b>;
   return (
     <b className="told" data-level={state === "done" ? levelByResult[result] : "unknown"}>
       {t(state === "done" ? `verify/result.${result}` : `verify/state.${state}`)}

@@ -16,7 +16,7 @@ import { describeWithoutData } from "../../../../main/monitor/verify/io";
 import {
   resumeUnits,
   summarizeVerification,
-  markRebuilt,
+  markRepaired,
   updateDifferences,
   type VerificationRun,
 } from "../../../../main/monitor/verify/run-state";
@@ -145,8 +145,8 @@ it("keeps a difference until that copy has been compared again", async () => {
 it("no longer stands by a difference once its copy has been rebuilt", async () => {
   const run = { ...(await verify(createUnit({ a: "1", b: "2", c: "1" }))), state: "done" };
   const summary = summarizeVerification(run);
-  expect(markRebuilt(summary, updateDifferences([], run))).toEqual(summary);
-  expect(markRebuilt(summary, [])).toMatchObject({ result: "different", isRebuiltSince: true });
+  expect(markRepaired(summary, updateDifferences([], run))).toEqual(summary);
+  expect(markRepaired(summary, [])).toMatchObject({ result: "different", isRepairedSince: true });
 });
 
 it.each([
