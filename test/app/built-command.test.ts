@@ -207,6 +207,15 @@ it.skipIf(getRedisServerPath() === null)(
   },
 );
 
+it("names the version of Node to install if this one is too old", () => {
+  const older = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "22.12.0" })`;
+  const args = ["--import", older, "out/main/cli.cjs", "list", "--data", directory];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+    status: 3,
+    stdout: "EVENKEEL UNKNOWN - This is Node.js 22.12.0. Install Node.js 26 or later to run Evenkeel.\n",
+  });
+});
+
 it("runs under a limit on its address space", () => {
   const list = join(directory, "hosts.csv");
   writeFileSync(list, "name,address\ndb1,192.0.2.11\n");

@@ -16,6 +16,19 @@ const { stdout, stderr, flush } =
     ? openStreamsToParentProcess(port)
     : watchStreamErrors(process.stdout, openStandardError());
 
+const minNodeVersion = 26;
+
+/** npm only warns of an unsupported Node, on which Evenkeel would fail with an obscure error. */
+async function refuseOldNode(): Promise<void> {
+  const { node } = process.versions;
+  if ("electron" in process.versions || Number.parseInt(node) >= minNodeVersion) return;
+  stdout.write(
+    `EVENKEEL UNKNOWN - This is Node.js ${node}. Install Node.js ${minNodeVersion} or later to run Evenkeel.\n`,
+  );
+  await flush();
+  process.exit(3);
+}
+
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
  * system.
@@ -55,6 +68,7 @@ async function main(): Promise<void> {
     stdout.write(`${version}\n`);
     process.exit((await flush()) ? 0 : 3);
   }
+  await refuseOldNode();
   // The installed app runs only code from its archive, whose integrity Electron checks.
   if (port === undefined) enableCompileCache(process.env);
   // Import dynamically, so that an error during module loading also reaches the crash handler.
