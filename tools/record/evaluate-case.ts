@@ -10,6 +10,8 @@ import { findEngineById, hostMonitoringEngine } from "../../main/engines/registr
 import type { Probes } from "../../main/remote/probe/probe";
 import { replayCase, type ResponseModifier } from "./case";
 import "../setup/all-engines";
+import type { FailureImpact } from "../../contract/model/tolerance";
+import type { RecoveryAction, Step } from "../../main/engines/api/recovery";
 
 /** An engine's result for a recorded case, without the data that only repeats the recording. */
 export interface CaseResult {
@@ -31,8 +33,14 @@ export interface CaseResult {
     readonly has: number | null;
     readonly tolerates: number | null;
   }[];
+  /** The level and outcome of losing each server, and of losing it with its host where that differs. */
+  readonly losses: Readonly<Record<string, string>>;
+  /** The groups of the topology diagram, if the engine draws them itself. */
+  readonly topology: readonly string[];
   /** The blocker codes by action and target. An empty list means that the action is offered. */
   readonly recoveries: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+  /** The steps of each offered recovery in their order, by action and target. They are planned without look-ups. */
+  readonly plans: Readonly<Record<string, string>>;
 }
 
 const codes = (sentences: readonly Message[]): readonly string[] => sentences.map(({ code }) => code);
@@ -97,7 +105,12 @@ export function evaluateCase<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
 ): CaseResult {
-  const assessment = assessCase(engine, name);
+  const members = replayCase(engine, name);
+  const assessment = assessMembers(engine, name, members);
+  // Whether a set-up is offered does not depend on the state of a cluster.
+  const offers = assessment.recoveries.filter(
+    ({ action }) => !engine.recoveries.some((one) => one.action === action && one.isSetup),
+  );
   return {
     level: assessment.level,
     roles: Object.fromEntries(
@@ -123,18 +136,51 @@ export function evaluateCase<F extends SettingFields, P extends Probes, S>(
     ),
     balances: Object.fromEntries(assessment.balances.map(({ measure, verdict }) => [measure, verdict])),
     tolerances: assessment.tolerances.map(({ object, has, tolerates }) => ({ object: object.code, has, tolerates })),
+    losses: describeLosses(assessment),
+    topology: (assessment.drawing?.parts ?? []).map((part) => part.members.join(", ")),
     recoveries: Object.fromEntries(
-      assessment.recoveries
-        .filter(({ action }) => !engine.recoveries.some((one) => one.action === action && one.isSetup))
-        .map(({ action, targets, objections }) => [
-          action,
-          {
-            ...(objections.length > 0 && { "*": codes(objections) }),
-            ...Object.fromEntries(targets.map(({ target, objections: own }) => [target, codes(own)])),
-          },
-        ]),
+      offers.map(({ action, targets, objections }) => [
+        action,
+        {
+          ...(objections.length > 0 && { "*": codes(objections) }),
+          ...Object.fromEntries(targets.map(({ target, objections: own }) => [target, codes(own)])),
+        },
+      ]),
     ),
+    plans: describePlans(engine.recoveries, engine.snapshot(members), offers),
   };
+}
+
+function removePrefix(code: string): string {
+  return code.slice(code.indexOf("/") + 1);
+}
+
+function describeLosses({ ifGone, ifHostGone }: Assessment): CaseResult["losses"] {
+  const describe = ({ level, outcome }: FailureImpact): string => `${level} ${removePrefix(outcome.code)}`;
+  const alone = Object.fromEntries(ifGone.map((one) => [one.member, describe(one)]));
+  const withHost = ifHostGone.filter((one) => describe(one) !== alone[one.member]);
+  return { ...alone, ...Object.fromEntries(withHost.map((one) => [`${one.member} with its host`, describe(one)])) };
+}
+
+function describePlans<S>(
+  recoveries: readonly RecoveryAction<S>[],
+  snapshot: S,
+  offers: Assessment["recoveries"],
+): CaseResult["plans"] {
+  const plans: Record<string, string> = {};
+  for (const { action, targets, objections } of offers) {
+    const recovery = recoveries.find((one) => one.action === action);
+    if (recovery === undefined || objections.length > 0) continue;
+    for (const { target } of targets.filter((one) => one.objections.length === 0)) {
+      const { steps } = recovery.plan(snapshot, target);
+      plans[`${removePrefix(action)} ${target}`] = steps.map(describeStep).join(", ");
+    }
+  }
+  return plans;
+}
+
+function describeStep({ title, node, stops, starts }: Step): string {
+  return `${removePrefix(title.code).replace(/^step\./, "")} ${stops ?? starts ?? node}`;
 }
 
 /** Builds the problems of an assessment again, after its findings, hosts or times have been changed. */
