@@ -45,16 +45,23 @@ export function createInquiry(engine, finding, { servers, snapshot = null, logs 
   return inquiry;
 }
 
+/** The facts of a cluster without fingerprints, in which nothing has changed. */
+export const unchanged = {
+  links: [],
+  readBaselines: () => [],
+  compare: (_inquiry, server) => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] }),
+  listRecentChanges: () => Promise.resolve([]),
+};
+
+/** Examines a finding whose only check gives `found`. */
+export function examineAfter(inquiry, found, facts = {}) {
+  return diagnose(inquiry, [() => Promise.resolve(found)], { ...unchanged, ...facts });
+}
+
 /** Returns the diagnosis of a finding, or undefined if it has no checks. */
 export async function diagnoseFinding(engine, finding, world) {
   const checks = engine.open(({ diagnostics }) => findInvestigation(diagnostics?.investigations ?? {}, finding));
-  return Array.isArray(checks)
-    ? diagnose(
-        createInquiry(engine, finding, world),
-        checks,
-        world.examine ?? ((_inquiry, found) => Promise.resolve(found)),
-      )
-    : undefined;
+  return Array.isArray(checks) ? diagnose(createInquiry(engine, finding, world), checks, unchanged) : undefined;
 }
 
 /** Returns an assessment's findings with their diagnoses. The logs may be older than the recording. */

@@ -18,9 +18,9 @@ export interface EngineDiagnostics<F extends SettingFields, S> {
 export type InvestigationTable<S> = Readonly<Record<FindingCode, Investigation<S>>>;
 
 /**
- * The engine's own checks, which run in order until one proves a cause. The general examination follows them, so a check is
- * needed only for what it cannot know. `states-its-cause` is for a finding whose own text has the cause, or
- * that only sums up findings that have it.
+ * The engine's own checks, which run in order until one proves a cause. They are the first stage of the examination, so a
+ * check is needed only for what the other stages cannot know. `states-its-cause` is for a finding whose own text has
+ * the cause, or that only sums up findings that have it.
  */
 export type Investigation<S> = readonly Check<S>[] | "states-its-cause";
 

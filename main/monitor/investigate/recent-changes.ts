@@ -2,10 +2,21 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EventHistory } from "../../../contract/model/history/event-history";
 import type { CheckResult, Inquiry } from "../../engines/api/investigation";
-import { selectSubject } from "../../engines/shared/investigate/causes";
+import { hasCause, selectSubject } from "../../engines/shared/investigate/causes";
 import { changeWindowMs, listEditedFiles } from "../../engines/shared/investigate/edited-files";
+import type { ExaminationFacts, ExaminationResult } from "./examine/stage";
 
 const maxServers = 3;
+
+/** The last stage of an examination. */
+export async function addRecentChanges(
+  inquiry: Inquiry<unknown>,
+  found: ExaminationResult,
+  facts: ExaminationFacts,
+): Promise<ExaminationResult> {
+  if (hasCause(found) || (found.changes ?? []).length > 0) return found;
+  return { ...found, changes: omitOutlived(await facts.listRecentChanges(inquiry), found) };
+}
 
 /** `history` supplies the changed settings and versions that the check for drift has recorded. */
 export async function listRecentChanges(inquiry: Inquiry<unknown>, history: EventHistory | null): Promise<Message[]> {

@@ -8,21 +8,14 @@ import type { Engine } from "../../engines/api/engine";
 import type { Inquiry, Investigation } from "../../engines/api/investigation";
 import type { SettingFields } from "../../engines/api/member";
 import { hostInvestigations } from "../../engines/registry";
-import { hasCause } from "../../engines/shared/investigate/causes";
 import { findInvestigation } from "../../engines/shared/investigate/declare";
 import { changeWindowMs } from "../../engines/shared/investigate/edited-files";
 import { createOnDemandReader } from "../activity/server-load";
 import type { Probes } from "../../remote/probe/probe";
 import type { LocalServices, Services } from "../../services";
-import { diagnoseAsDeclared } from "./diagnose";
-import { createBaselineKeeper, isWell, type BaselineKeeper } from "./examine/baselines";
+import { diagnose } from "./diagnose";
+import { createBaselineKeeper, isWell, type Baseline, type BaselineKeeper } from "./examine/baselines";
 import { createComparer } from "./examine/compare";
-import {
-  createExamination,
-  createRestartExamination,
-  type Examination,
-  type ExaminationResult,
-} from "./examine/examine";
 import type { Fingerprint } from "./examine/fingerprint";
 import { listNeededLinks } from "./examine/links";
 import { readHostState } from "./examine/read-state";
@@ -30,7 +23,7 @@ import { createAccessGuard, type AccessGuard } from "./guarded-access";
 import { listServers, prepareInquiries } from "./inquiry";
 import { createInvestigator, type InvestigationBatch, type Investigator } from "./investigator";
 import { addParts, hasPartsToRead } from "./read-parts";
-import { listRecentChanges, omitOutlived } from "./recent-changes";
+import { listRecentChanges } from "./recent-changes";
 import { withSeparateSql } from "./separate-sql";
 
 export { createRecentLogReader } from "./recent-log";
@@ -156,23 +149,17 @@ async function diagnoseBatch(
   const healthy = assessment.members
     .filter(({ level }) => level === "ok" || level === "watch")
     .map(({ member }) => member);
-  const compare = createComparer({ readBaselines: () => baselines.read(clusterId), healthy });
-  const examineRestarted = createRestartExamination(compare, () => baselines.read(clusterId));
+  const readBaselines = (): readonly Baseline[] => baselines.read(clusterId);
+  const compare = createComparer({ readBaselines, healthy });
 
   return deps.getEngineForCluster(cluster).open((engine) => {
     const snapshot = engine.snapshot(members);
     const open = prepareInquiries({ ...deps, access }, engine, { cluster, assessment, snapshot, members });
-    const examineServers = createExamination({ compare, links: listNeededLinks(engine, cluster, snapshot) });
-    const examine: Examination = async (inquiry, found) => {
-      const result: ExaminationResult =
-        inquiry.finding.code in hostInvestigations ? found : await examineServers(inquiry, found);
-      const isExplained = hasCause(result) || (result.changes ?? []).length > 0;
-      return isExplained ? result : { ...result, changes: omitOutlived(await listChanges(inquiry), result) };
-    };
-    const examinations = { full: examine, ofRestarted: examineRestarted };
+    const links = listNeededLinks(engine, cluster, snapshot);
+    const facts = { links, readBaselines, compare, listRecentChanges: listChanges };
     return Promise.all(
       findings.map((finding) => {
-        const diagnosis = diagnoseAsDeclared(open(finding), findChecks(engine, finding), examinations);
+        const diagnosis = diagnose(open(finding), findChecks(engine, finding), facts);
         return addParts(engine, cluster, open(finding), diagnosis);
       }),
     );

@@ -2,13 +2,12 @@
 import type { Check, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { selectSubject } from "../../shared/investigate/causes";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
-import { checkDirectories } from "../../shared/investigate/check-paths";
-import { checkProcesses } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import type { cassandraSettings } from "../settings";
 import type { CassandraSnapshot } from "../snapshot";
 import { explainKeyspaceSize, listCassandraFiles } from "./disk";
 
-export const processCheck = checkProcesses<CassandraSnapshot>(({ nodes }) => nodes);
+export const processCheck = checkProcesses<CassandraSnapshot>();
 
 export const refusalSigns: readonly LogSign[] = [
   {
@@ -34,7 +33,6 @@ export const memoryCheck = checkLogs({ failure: /lang\.OutOfMemoryError|tombston
 
 export const writesStalledChecks: readonly Check<CassandraSnapshot>[] = [
   processCheck,
-  checkDirectories(),
   checkLogs({ failure: /CommitLog|FSWriteError|lang\.OutOfMemoryError/ }),
 ];
 

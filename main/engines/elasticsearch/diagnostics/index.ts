@@ -2,7 +2,7 @@
 import type { Check, EngineDiagnostics, ServerFiles } from "../../api/investigation";
 import { checkEach, createCause, selectSubject } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
-import { checkProcesses } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import { findFullDisk } from "../health/load";
@@ -24,7 +24,7 @@ function listFiles({ settings: { dataDirectory, configFile } }: SearchMemberConf
 }
 
 export const exitChecks = listExitChecks<SearchSnapshot>("elasticsearch", [checkExit()]);
-export const processCheck = checkProcesses<SearchSnapshot>(({ nodes }) => nodes);
+export const processCheck = checkProcesses<SearchSnapshot>();
 
 export const checkDisk: Check<SearchSnapshot> = (inquiry) =>
   checkEach(selectSubject(inquiry), (server) =>

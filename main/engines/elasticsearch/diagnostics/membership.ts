@@ -5,7 +5,8 @@ import { parseAddress } from "../../shared/hadoop/configuration";
 import { createCause, selectSubject } from "../../shared/investigate/causes";
 import { type Link, checkLinks, leadsToRunningPeer } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkProcesses, listRingPairs } from "../../shared/investigate/check-peers";
+import { listRingPairs } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import { getValue } from "../readings/response";
 import { isInOtherCluster } from "../safety";
 import { type SearchNode, type SearchSnapshot, findNode, isDown, isMasterEligible } from "../snapshot";
@@ -87,7 +88,7 @@ export const joinChecks: readonly Check<SearchSnapshot>[] = [
   checkRefusedJoin,
   checkLinks(listLinks),
   checkDiscovery,
-  checkProcesses<SearchSnapshot>(({ nodes }) => nodes),
+  checkProcesses(),
 ];
 
 /** With too few voters running, the stopped nodes are the cause, and each has a finding of its own. */

@@ -3,7 +3,7 @@ import type { EngineDiagnostics, ServerFiles } from "../../api/investigation";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkProcesses } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import type { EtcdMemberConfig, etcdSettings } from "../settings";
 import type { EtcdSnapshot } from "../snapshot";
@@ -34,7 +34,7 @@ const exitCheck = checkExit({
 });
 export const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck]);
 
-export const processCheck = checkProcesses<EtcdSnapshot>(({ members }) => members);
+export const processCheck = checkProcesses<EtcdSnapshot>();
 export const peerChecks = [checkLinks(listPeerLinks), checkPeerLogs, checkOwnClusterId];
 export const slowDiskCheck = checkLogs({
   signs: [{ code: "etcd/cause.slow-disk", pattern: /slow fdatasync|sync duration of [\d.]+m?s, expected less than/ }],

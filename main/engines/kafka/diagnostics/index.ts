@@ -2,7 +2,7 @@
 import type { Check, CheckResult, EngineDiagnostics, Inquiry } from "../../api/investigation";
 import { checkEach, selectNamedIn, selectSubject } from "../../shared/investigate/causes";
 import { checkLog, checkLogs } from "../../shared/investigate/check-logs";
-import { checkProcesses } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import type { kafkaSettings } from "../settings";
 import { findServer, type KafkaSnapshot } from "../snapshot";
 import { explainTopicSize, listKafkaFiles } from "./disk";
@@ -15,8 +15,6 @@ import {
   selectFencedFollowers,
   selectLaggingFollowers,
 } from "./peers";
-
-const listServers = ({ servers }: KafkaSnapshot): KafkaSnapshot["servers"] => servers;
 
 export const selectBrokers = ({ servers, snapshot }: Inquiry<KafkaSnapshot>): Inquiry<KafkaSnapshot>["servers"] =>
   servers.filter(({ member, isStopped }) => isStopped && findServer(snapshot, member)?.memberConfig.settings.isBroker);
@@ -37,7 +35,7 @@ const laggingControllers = selectNamedIn("members");
 export const controllersBehindChecks: readonly Check<KafkaSnapshot>[] = [
   checkStoppedControllers,
   checkControllerLinks(laggingControllers),
-  checkProcesses(listServers, laggingControllers),
+  checkProcesses(laggingControllers),
   checkLoginLogs(laggingControllers),
 ];
 
@@ -45,7 +43,7 @@ export const partitionsLackReplicasChecks: readonly Check<KafkaSnapshot>[] = [
   checkControllerLinks(selectFencedFollowers),
   checkAbsentReplicas,
   checkReplicaLinks,
-  checkProcesses(listServers, selectLaggingFollowers),
+  checkProcesses(selectLaggingFollowers),
   checkLoginLogs(selectLaggingFollowers),
 ];
 

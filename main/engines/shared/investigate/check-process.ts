@@ -1,9 +1,9 @@
-// Says why a running server does not respond. It is the default investigation of the kind `unresponsive`.
+// Finds that a running server is suspended, or waits for a disk.
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe } from "../../../remote/probe/probe";
 import { bindArguments, loadScript } from "../../../remote/ssh/script";
-import type { CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
-import { createCause, selectSubject } from "./causes";
+import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
+import { checkEach, createCause, selectSubject, type ServerSelector } from "./causes";
 
 interface StuckThreads {
   readonly isSuspended: boolean;
@@ -15,11 +15,21 @@ const script = loadScript(new URL("./process-state.sh", import.meta.url));
 /** A working disk wakes a thread within this time. */
 const sampleIntervalMs = 1_000;
 
-/** Needs the finding's fact `pid`. */
+/** Checks the process that the finding names, since a member may have several, or else its server's. */
 export async function checkProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
-  const [server] = selectSubject(inquiry);
-  const { pid } = inquiry.finding.facts;
-  return server === undefined || typeof pid !== "number" ? {} : checkServerProcess(inquiry, server, pid);
+  const { subject, facts } = inquiry.finding;
+  if (subject.kind === "cluster") return {};
+  const { pid } = facts;
+  const servers = selectSubject(inquiry).map((server) => (typeof pid === "number" ? { ...server, pid } : server));
+  return checkProcesses(() => servers)(inquiry);
+}
+
+/** The examination tests every process too. This check is for an engine that knows that such a fault proves the cause. */
+export function checkProcesses<S>(select: ServerSelector<S> = selectSubject): Check<S> {
+  return (inquiry) =>
+    checkEach(select(inquiry), async (server) =>
+      server.pid == null ? {} : checkServerProcess(inquiry, server, server.pid),
+    );
 }
 
 export async function checkServerProcess(

@@ -4,7 +4,6 @@ import type { Investigation, InvestigationTable } from "../../api/investigation"
 import { commonFindings } from "../findings";
 import { checkExit } from "./check-exit";
 import { checkLogs } from "./check-logs";
-import { checkProcess } from "./check-process";
 
 /** A server that runs out of heap or descriptors stays up, and answers nothing. */
 const exhaustionPattern = /lang\.OutOfMemoryError|too many open files|no space left on device/i;
@@ -12,7 +11,7 @@ const exhaustionPattern = /lang\.OutOfMemoryError|too many open files|no space l
 const defaultsByKind: Partial<Record<FindingKind, Investigation<unknown>>> = {
   stopped: [checkExit()],
   "start-failure": [checkExit()],
-  unresponsive: [checkProcess, checkLogs({ failure: exhaustionPattern })],
+  unresponsive: [checkLogs({ failure: exhaustionPattern })],
 };
 
 const commonInvestigations = collectInvestigations(commonFindings);

@@ -7,7 +7,7 @@ import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
 import { checkNewLogErrors } from "../../shared/investigate/check-new-errors";
 import { checkDirectories } from "../../shared/investigate/check-paths";
-import { checkProcesses } from "../../shared/investigate/check-peers";
+import { checkProcesses } from "../../shared/investigate/check-process";
 import { refineCauses } from "../../shared/investigate/refine";
 import type { zookeeperSettings } from "../settings";
 import { findServer, type EnsembleSnapshot } from "../snapshot";
@@ -96,15 +96,14 @@ const slownessSigns: readonly LogSign[] = [
   { code: "zookeeper/cause.pause", pattern: /Detected pause in JVM or host machine/ },
 ];
 
-const listServers = ({ servers }: EnsembleSnapshot): EnsembleSnapshot["servers"] => servers;
-export const slownessChecks = [checkProcesses(listServers), checkLogs({ signs: slownessSigns })];
+export const slownessChecks = [checkProcesses(), checkLogs({ signs: slownessSigns })];
 
 /** A write waits for a majority of the voters, so any of their disks can be the cause. */
 const selectAll = ({ servers }: Inquiry<EnsembleSnapshot>): readonly InvestigatedServer[] =>
   servers.toSorted((one, other) => Number(other.leads) - Number(one.leads));
 
 export const writesStalledChecks: readonly Check<EnsembleSnapshot>[] = [
-  checkProcesses(listServers, selectAll),
+  checkProcesses(selectAll),
   checkDirectories(selectAll),
   checkLogs({ of: selectAll, signs: slownessSigns }),
 ];

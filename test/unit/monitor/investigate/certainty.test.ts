@@ -5,6 +5,7 @@ import { diagnosisSchema } from "../../../../contract/model/diagnosis";
 import { describeRecovery } from "../../../../main/reporting/alerts/next-step";
 import { createCause } from "../../../../main/engines/shared/investigate/causes";
 import { diagnose } from "../../../../main/monitor/investigate/diagnose";
+import { unchanged } from "../../../support/inquiry";
 
 const likely = createCause("investigate/error.io", {}, { certainty: "likely", recoveries: [] });
 const proved = createCause("investigate/disk-full", {}, { recoveries: [] });
@@ -12,8 +13,10 @@ const ruledOut = [{ code: "investigate/process-runs", facts: {} }];
 
 async function investigate(...results) {
   const checks = results.map((result) => () => Promise.resolve(result));
-  const diagnosis = await diagnose({ nowMs: 0, finding: { level: "degraded" } }, checks, (_inquiry, found) =>
-    Promise.resolve(found),
+  const diagnosis = await diagnose(
+    { nowMs: 0, servers: [], finding: { level: "degraded", subject: { kind: "cluster" }, facts: {} } },
+    checks,
+    unchanged,
   );
   const finding = { code: "etcd/MemberBehind", level: "degraded", facts: {}, explainedBy: null, diagnosis };
   const shown = getDiagnosis(finding, [finding]);

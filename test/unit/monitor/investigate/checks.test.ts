@@ -11,8 +11,6 @@ import { blameConnectionHolder, parseClientHosts } from "../../../../main/engine
 import { explainOpenFiles } from "../../../../main/monitor/investigate/examine/open-files";
 import { checkDiskUsage } from "../../../../main/engines/shared/investigate/check-disk";
 import { parseListeners } from "../../../../main/engines/shared/investigate/check-link";
-import { createComparer } from "../../../../main/monitor/investigate/examine/compare";
-import { createExamination } from "../../../../main/monitor/investigate/examine/examine";
 import { createAccessGuard } from "../../../../main/monitor/investigate/guarded-access";
 import { replayCase } from "../../../../tools/record/case";
 import { createInquiry, createServer, diagnoseFinding } from "../../../support/inquiry";
@@ -109,7 +107,7 @@ describe("a failed save", () => {
     expect(diagnosis).toMatchObject({
       causes: [],
       lastErrors: [{ text: expect.stringContaining("Stale file handle") }],
-      unread: [{}],
+      unread: expect.arrayContaining([{ code: "probe/not-told", facts: {} }]),
     });
   });
 
@@ -357,7 +355,6 @@ it("a replica's short write, which Redis logs without an error, leads to its ful
     servers: [server()],
     logs: { g1: log },
     respond,
-    examine: createExamination({ links: [], compare: createComparer({ readBaselines: () => [], healthy: [] }) }),
   });
   expect(listCodes(diagnosis)).toEqual(["investigate/disk-full"]);
 });

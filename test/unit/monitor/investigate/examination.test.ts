@@ -9,16 +9,16 @@ import { addDiagnoses } from "../../../../contract/logic/diagnoses";
 import { catalogues } from "../../../../main/catalogue";
 import { redisReplicationEngine } from "../../../../main/engines/redis/replication";
 import { createCause } from "../../../../main/engines/shared/investigate/causes";
+import { diagnose } from "../../../../main/monitor/investigate/diagnose";
 import { renewBaselines, selectReference } from "../../../../main/monitor/investigate/examine/baselines";
 import { createComparer } from "../../../../main/monitor/investigate/examine/compare";
 import { listDifferences, listTakenPorts } from "../../../../main/monitor/investigate/examine/differences";
-import { createExamination, createRestartExamination } from "../../../../main/monitor/investigate/examine/examine";
 import { fingerprintSchema, parseHostState } from "../../../../main/monitor/investigate/examine/fingerprint";
 import { readHostState } from "../../../../main/monitor/investigate/examine/read-state";
 import { parseSettingLines } from "../../../../main/monitor/investigate/examine/setting-lines";
 import { listRestrictionErrors } from "../../../../main/monitor/investigate/examine/unit-restrictions";
 import { createCertificateAuthority } from "../../../../tools/lab/certificates";
-import { createInquiry, createServer } from "../../../support/inquiry";
+import { createInquiry, createServer, examineAfter, unchanged } from "../../../support/inquiry";
 import "../../../../tools/setup/all-engines";
 
 const format = (message) => formatMessage(catalogues.en, "en", message);
@@ -72,10 +72,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     const quotes = [{ member: "a", at: null, text: error }];
     const found = error ? { causes: [createCause("investigate/error.denied", { member: "a" }, { quotes })] } : {};
     const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
-    const { causes, changes, ruledOut } = await createExamination({ links: [], compare })(
-      open({ kind, consequences }, nowMs),
-      found,
-    );
+    const { causes, changes, ruledOut } = await examineAfter(open({ kind, consequences }, nowMs), found, { compare });
     return {
       causes: causes.map(
         ({ message, certainty = "proved" }) => `${certainty}: ${format(message).replaceAll(home, "")}`,
@@ -128,7 +125,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
       const compare = createComparer({ readBaselines: () => [{ ...baselines[0], member }], healthy: ["peer"] });
       const inquiry = { ...open({}), servers: [server, { ...server, member: "peer", node: "other" }] };
       const found = { causes: [createCause("investigate/link.unresolved", { member: "a", host: "alias", port: 1 })] };
-      expect((await createExamination({ links: [], compare })(inquiry, found)).causes).toMatchObject([
+      expect((await examineAfter(inquiry, found, { compare })).causes).toMatchObject([
         { certainty: "likely", message: { code: "investigate/differs.missing" } },
         { certainty: "likely", message: { code: "investigate/link.unresolved" } },
       ]);
@@ -149,10 +146,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
       const found = {
         causes: [createCause(code, { member: "a", ...getFacts() }, { quotes: [{ member: "a", text }] })],
       };
-      const { causes } = await createExamination({ links: [], compare })(
-        { ...open({ kind: "stopped" }), servers },
-        found,
-      );
+      const { causes } = await examineAfter({ ...open({ kind: "stopped" }), servers }, found, { compare });
       return causes.slice(1).map(({ certainty, message }) => `${certainty} ${message.facts.line}`);
     };
     expect(await listLines("unknown setting maxmemroy")).toEqual(["likely 2"]);
@@ -168,7 +162,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     const examineDenial = async (path) => {
       const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
       const found = { causes: [createCause("investigate/cannot-create", { member: "a", path }, { quotes })] };
-      return (await createExamination({ links: [], compare })(open({ kind: "stopped" }), found)).causes;
+      return (await examineAfter(open({ kind: "stopped" }), found, { compare })).causes;
     };
     expect(await examineDenial("/opt/server/data")).toMatchObject([
       { message: { code: `investigate/differs.${kind}` } },
@@ -204,7 +198,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     const finding = { subject: { kind: "member", member: "a" }, firstSeenAt: Date.UTC(2026, 11, 30, 6, 10) };
     const inquiry = createInquiry(redisReplicationEngine, finding, { servers: [server], respond, logs });
     const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
-    const { causes } = await createExamination({ links: [], compare })(inquiry, {});
+    const { causes } = await examineAfter(inquiry, {}, { compare });
     expect(causes).toMatchObject([{ certainty: "likely", message: { code: "logs/cause.new-error" } }]);
   });
 
@@ -213,7 +207,7 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     const quotes = [{ member: "a", at: null, text: "system ID is invalid" }];
     const found = { causes: [createCause("patroni/cause.damaged", { member: "a", state: "stopped" }, { quotes })] };
     const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
-    const { causes } = await createExamination({ links: [], compare })(open({ kind: "stopped" }), found);
+    const { causes } = await examineAfter(open({ kind: "stopped" }), found, { compare });
     expect(causes).toMatchObject([{ message: { code: "investigate/differs.rights" } }, { certainty: "likely" }]);
   });
 
@@ -232,10 +226,11 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     rmSync(at("conf.d/more.conf"));
     server = { ...server, pid: process.pid };
     const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
-    const examineRestarted = () => createRestartExamination(compare, () => baselines)(open({}), {});
+    const examineRestarted = () =>
+      diagnose(open({}), "states-its-cause", { ...unchanged, compare, readBaselines: () => baselines });
     expect((await examineRestarted()).causes).toMatchObject([{ message: { code: "investigate/differs.missing" } }]);
     baselines[0].latest.pid = process.pid;
-    expect((await examineRestarted()).causes).toBeUndefined();
+    expect((await examineRestarted()).causes).toEqual([]);
   });
 
   it("gives the command that restores a mode", async () => {

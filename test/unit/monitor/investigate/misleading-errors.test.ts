@@ -5,10 +5,9 @@ import { findSignedCause } from "../../../../main/engines/shared/investigate/che
 import { explainSystemError } from "../../../../main/engines/shared/investigate/system-errors";
 import { listClientErrorSigns } from "../../../../main/engines/postgresql/server/investigate/client-errors";
 import { checkMemory } from "../../../../main/engines/redis/server/investigations";
-import { createExamination } from "../../../../main/monitor/investigate/examine/examine";
 import { selectUnread } from "../../../../main/monitor/investigate/schedule";
 import { engines } from "../../../../tools/setup/all-engines";
-import { createInquiry, createServer, diagnoseFinding, parseLog } from "../../../support/inquiry";
+import { createInquiry, createServer, diagnoseFinding, parseLog, examineAfter } from "../../../support/inquiry";
 
 const findEngine = (name) => engines.find(({ id }) => id === name);
 const subject = { kind: "member", member: "m" };
@@ -101,7 +100,6 @@ it("examines a server that answers Evenkeel with an error of its host", async ()
   expect(selectUnread({ findings: [doubt], members, nodes })).toEqual([doubt]);
 
   const inquiry = createInquiry(findEngine("mysql"), doubt, { servers: [server], respond: () => ownedByRoot("/tmp") });
-  const compare = () => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
-  const { causes } = await createExamination({ links: [], compare })(inquiry, {});
+  const { causes } = await examineAfter(inquiry, {});
   expect(causes).toMatchObject([{ message: { code: "investigate/cannot-create", facts: { seen: "/tmp" } } }]);
 });

@@ -7,19 +7,16 @@ import { createAlertTranslator } from "../../../../main/reporting/alerts/text";
 import { catalogues } from "../../../../main/catalogue";
 import { createCause } from "../../../../main/engines/shared/investigate/causes";
 import { checkExit } from "../../../../main/engines/shared/investigate/check-exit";
-import { diagnose, diagnoseAsDeclared } from "../../../../main/monitor/investigate/diagnose";
-import { createExamination } from "../../../../main/monitor/investigate/examine/examine";
+import { diagnose } from "../../../../main/monitor/investigate/diagnose";
 import { addOutage } from "../../../../main/monitor/activity/outage";
 import { replayCase } from "../../../../tools/record/case";
-import { createInquiry, createServer, diagnoseFinding } from "../../../support/inquiry";
+import { createInquiry, createServer, diagnoseFinding, unchanged } from "../../../support/inquiry";
 import { engines } from "../../../../tools/setup/all-engines";
 import { readState } from "../../../support/fake-watch";
 
 const [kafkaEngine, mysqlEngine] = ["kafka", "mysql"].map((name) => engines.find(({ id }) => id === name));
 const has = (code) => code in catalogues.en;
 const format = (message) => formatMessage(catalogues.en, "en", message);
-const compare = (_inquiry, server) => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
-const examine = createExamination({ links: [], compare });
 const about = (member) => ({ subject: { kind: "member", member }, level: "degraded", facts: {}, explainedBy: null });
 const empty = { takenAt: 0, causes: [], ruledOut: [], unread: [], lastErrors: [], changes: [] };
 
@@ -47,7 +44,7 @@ describe("a broker that exits after an error of the operating system", () => {
     const own = { isStopped: true, port: 9092, control: "systemd:kafka.service" };
     const respond = ({ command }, node) => (command?.argv.includes("2384") ? sockets[node] : undefined);
     const world = { servers: [createServer("b", own), createServer("c")], logs: { b: logAround(error) }, respond };
-    const diagnosis = await diagnose(createInquiry(kafkaEngine, stopped, world), [checkExit()], examine);
+    const diagnosis = await diagnose(createInquiry(kafkaEngine, stopped, world), [checkExit()], unchanged);
     return { ...show(stopped, diagnosis), quoteCount: diagnosis.causes.flatMap(({ quotes }) => quotes).length };
   }
 
@@ -142,9 +139,14 @@ describe("the repair of a problem", () => {
     ["assess/RequestsSlow", ["measured", "states-cause"], 0, []],
   ])("stays that of %s, which states its cause, beside a likely one", async (code, traits, causeCount, declared) => {
     const finding = { ...about("a"), code, traits };
-    const suspect = () => Promise.resolve({ causes: [cause("error.io", "a", "likely")] });
-    const examinations = { full: suspect, ofRestarted: suspect };
-    const diagnosis = await diagnoseAsDeclared({ finding, nowMs: 0 }, declared, examinations);
+    const own = [{ code: "investigate/differs.missing", facts: { path: "/etc/a" }, words: [], breaks: "server" }];
+    const facts = {
+      ...unchanged,
+      readBaselines: () => [{ member: "a", latest: { pid: 6 } }],
+      compare: (_inquiry, server) => Promise.resolve({ server, own, hasRestarted: true, wellAtMs: null, unread: [] }),
+    };
+    const inquiry = createInquiry(kafkaEngine, finding, { servers: [createServer("a", { pid: 7 })] });
+    const diagnosis = await diagnose(inquiry, declared, facts);
     const { causes, repairs } = show(finding, diagnosis);
     expect([causes.length, repairs]).toEqual([causeCount, [format({ code: `${code}.remedy`, facts: {} })]]);
   });
@@ -155,7 +157,7 @@ describe("the examination of a symptom without checks", () => {
   const servers = "a b c d e f g".split(" ").map((member) => createServer(member, { pid: 7 }));
   const investigate = (suspended) => {
     const respond = (_ask, node) => (node === suspended ? "thread 7 T 1\npresent\n" : "present\n");
-    return diagnose(createInquiry(kafkaEngine, finding, { servers, respond }), [], examine);
+    return diagnose(createInquiry(kafkaEngine, finding, { servers, respond }), [], unchanged);
   };
 
   it("finds a fault on another member that the finding names", async () => {
@@ -171,6 +173,31 @@ describe("the examination of a symptom without checks", () => {
       "The log of a has no recent error.",
       ["2 more servers were not examined."],
     ]);
+  });
+});
+
+describe("the order of an examination", () => {
+  const hung = { ...about("a"), code: "kafka/ServerHung", kind: "unresponsive", consequences: [] };
+  const proof = () => Promise.resolve({ causes: [createCause("investigate/error.io", { member: "a" })] });
+  const open = (state) =>
+    createInquiry(kafkaEngine, hung, { servers: [createServer("a", { pid: 7 })], respond: () => state });
+  const listCodes = (messages) => messages.map((one) => one.message?.code ?? one.code);
+
+  it.each([
+    ["thread 7 T 1\npresent\n", "investigate/suspended"],
+    ["present\n", "investigate/error.io"],
+  ])("tests a hung server's process before the engine's checks: %j", async (state, code) => {
+    expect(listCodes((await diagnose(open(state), [proof], unchanged)).causes)).toEqual([code]);
+  });
+
+  it("reports a stage that fails, and runs the later ones", async () => {
+    const change = { code: "investigate/change.boot", facts: { node: "a", at: 1 } };
+    const { unread, changes } = await diagnose(open("present\n"), [], {
+      ...unchanged,
+      compare: () => Promise.reject(new Error("no answer")),
+      listRecentChanges: () => Promise.resolve([change]),
+    });
+    expect([listCodes(unread), changes]).toEqual([["investigate/fault"], [change]]);
   });
 });
 

@@ -18,9 +18,8 @@ import {
   doesErrorProvePortOpen,
 } from "../../../../main/engines/shared/process/member-process";
 import { zookeeper } from "../../../../main/engines/zookeeper";
-import { createExamination } from "../../../../main/monitor/investigate/examine/examine";
 import { editCase } from "../../../support/field-cases";
-import { createInquiry, createServer } from "../../../support/inquiry";
+import { createInquiry, createServer, examineAfter } from "../../../support/inquiry";
 
 const engines = { cassandra, etcd, flink, hdfs, kafka, mysql, patroni, postgresql, redis, zookeeper };
 const nginx = "account www-data\nprocess 812 nginx\nread\n";
@@ -143,8 +142,7 @@ it.each([
     const respond = ({ command }) => (command?.argv.at(-1) === "18EB" ? nginx : undefined);
     const logs = { a: logged === "nothing" ? "" : redisLog(6379) };
     const inquiry = createInquiry(redis, doubt, { servers: [server], logs, respond });
-    const compare = () => Promise.resolve({ server, own: [], peer: null, wellAtMs: null, unread: [] });
-    const { causes = [] } = await createExamination({ links: [], compare })(inquiry, {});
+    const { causes = [] } = await examineAfter(inquiry, {});
     expect(causes.map((one) => [one.message.code, isProved(one)])).toEqual(expected);
   },
 );

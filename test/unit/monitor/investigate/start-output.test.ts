@@ -4,7 +4,7 @@ import { checkExit } from "../../../../main/engines/shared/investigate/check-exi
 import { findOutputBesideLog, listExitChecks } from "../../../../main/engines/shared/process/exit-checks";
 import { yarn } from "../../../../main/engines/yarn";
 import { diagnose } from "../../../../main/monitor/investigate/diagnose";
-import { createInquiry, createServer, diagnoseFinding, parseLog } from "../../../support/inquiry";
+import { createInquiry, createServer, diagnoseFinding, parseLog, unchanged } from "../../../support/inquiry";
 
 const shutdown = "85:S 30 Dec 2026 06:52:43.395 # User requested shutdown...";
 const shutDownAtMs = Date.UTC(2026, 11, 30, 6, 52, 43, 395);
@@ -15,7 +15,7 @@ async function listCauses(engine, control, log, outputLines, options) {
   const readLog = (server, source) =>
     source === undefined ? inquiry.readLog(server) : Promise.resolve({ lines: outputLines, problem: null });
   const checks = listExitChecks(engine.id, [checkExit()], options);
-  const { causes } = await diagnose({ ...inquiry, readLog }, checks, (_inquiry, found) => Promise.resolve(found));
+  const { causes } = await diagnose({ ...inquiry, readLog }, checks, unchanged);
   return causes.map(({ message }) => message.code);
 }
 
