@@ -41,6 +41,7 @@ import { cassandraSafety } from "./safety";
 import { traits } from "./traits";
 import { inspectCassandraReboot } from "./reboot";
 import { describeCqlsh } from "./client-program";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -57,7 +58,7 @@ export const cassandra = defineEngine(
     findings,
     totals,
     discovery: cassandraDiscovery,
-    keyMetrics: ["figure.requests", "figure.readLatency", "figure.hintFiles", "figure.compactionsWaiting"],
+    keyMetrics,
     versions: cassandraVersions,
     probes: createCassandraProbes,
     snapshot: buildCassandraSnapshot,

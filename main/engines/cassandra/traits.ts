@@ -1,20 +1,13 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { cassandraMetrics } from "./views/metrics";
 
-export const traits = declareTraits("cassandra", {
+const own: TraitDeclarations = {
   peer: ["cassandra/role.normal"],
-  "lag-chart": ["cassandra/figure.hintFiles"],
-  additive: ["cassandra/figure.load"],
-  column: ["cassandra/figure.requests", "cassandra/figure.compactionsWaiting"],
-  "in-per-second": ["cassandra/figure.requests"],
-  "in-bytes": ["cassandra/figure.load"],
   copies: ["cassandra/table.hints", "cassandra/table.repairs"],
   integrity: ["cassandra/table.repairs"],
   "must-agree": ["cassandra/claim.ring"],
   misdirects: ["cassandra/claim.ring"],
-  featured: [
-    "cassandra/figure.writeLatency",
-    "cassandra/figure.readsWaiting",
-    "cassandra/figure.writesWaiting",
-    "cassandra/figure.load",
-  ],
-});
+};
+
+export const traits = declareTraits("cassandra", own, collectMetricTraits(cassandraMetrics));

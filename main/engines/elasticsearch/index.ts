@@ -42,6 +42,7 @@ import { drawTiers } from "./views/drawing";
 import { readNodeLoad } from "./views/load";
 import { listSearchMembers } from "./views/members";
 import { inspectSearchReboot } from "./reboot";
+import { keyMetrics } from "./views/metrics";
 
 /** The engine for Elasticsearch 7 to 9 and OpenSearch 1 to 3, which share the calls that it uses. */
 export const elasticsearch = defineEngine({
@@ -52,7 +53,7 @@ export const elasticsearch = defineEngine({
   findings,
   totals,
   discovery: searchDiscovery,
-  keyMetrics: ["figure.requests", "figure.heap", "figure.disk", "figure.queued"],
+  keyMetrics,
   versions: {
     // 7.10 is the first with hidden indices, indexing pressure and voting exclusions by ID, and OpenSearch descends from it.
     products: {

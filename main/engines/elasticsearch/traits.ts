@@ -1,21 +1,14 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { dataNodeMetrics, nodeMetrics } from "./views/metrics";
 
-export const traits = declareTraits("elasticsearch", {
+const own: TraitDeclarations = {
   "no-verification": ["elasticsearch/title"],
   leads: ["elasticsearch/role.master"],
   replica: ["elasticsearch/role.eligible"],
-  utilisation: ["elasticsearch/figure.heap", "elasticsearch/figure.cpu", "elasticsearch/figure.disk"],
-  "data-disk": ["elasticsearch/figure.disk"],
-  column: ["elasticsearch/figure.shards", "elasticsearch/figure.heap"],
-  additive: ["elasticsearch/figure.indexing", "elasticsearch/figure.searches", "elasticsearch/figure.store"],
-  "describes-server": ["elasticsearch/figure.roles"],
-  featured: [
-    "elasticsearch/figure.indexing",
-    "elasticsearch/figure.searches",
-    "elasticsearch/figure.cpu",
-    "elasticsearch/figure.pendingTasks",
-  ],
   "main-objects": ["elasticsearch/table.indices", "elasticsearch/table.first-indices"],
   copies: ["elasticsearch/table.checkpoints"],
   "must-agree": ["elasticsearch/claim.master", "elasticsearch/claim.clusterId"],
-});
+};
+
+export const traits = declareTraits("elasticsearch", own, collectMetricTraits(dataNodeMetrics, nodeMetrics));

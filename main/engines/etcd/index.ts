@@ -42,6 +42,7 @@ import { etcdSafety } from "./safety";
 import { traits } from "./traits";
 import { inspectEtcdReboot } from "./reboot";
 import { describeEtcdctl } from "./client-program";
+import { keyMetrics } from "./metrics";
 
 const messages = mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -56,7 +57,7 @@ export const etcd = defineEngine(
     totals,
     startRank: 20,
     discovery: etcdDiscovery,
-    keyMetrics: ["figure.requests", "column.behind", "figure.quotaUsed", "figure.fsync"],
+    keyMetrics,
     versions: etcdVersions,
     probes: createEtcdProbes,
     snapshot: buildEtcdSnapshot,

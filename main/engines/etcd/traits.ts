@@ -1,14 +1,14 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { etcdMetrics } from "./metrics";
 
-export const traits = declareTraits("etcd", {
+const own: TraitDeclarations = {
   "full-copies": ["etcd/title"],
-  utilisation: ["etcd/figure.quotaUsed", "etcd/figure.filesUsed"],
-  column: ["etcd/figure.requests", "etcd/figure.quotaUsed"],
-  "in-duration": ["etcd/figure.fsync"],
   copies: ["etcd/table.raft"],
   history: ["etcd/column.behind", "etcd/column.unapplied"],
   "lag-chart": ["etcd/column.behind"],
   "link-lag": ["etcd/column.behind"],
   "must-agree": ["etcd/claim.term", "etcd/claim.members"],
-  featured: ["etcd/figure.database", "etcd/figure.pending", "etcd/figure.watchers", "etcd/figure.slowReads"],
-});
+};
+
+export const traits = declareTraits("etcd", own, collectMetricTraits(etcdMetrics));

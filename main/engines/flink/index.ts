@@ -30,6 +30,7 @@ import { flinkSupportedVersions } from "./versions";
 import { getJobManagerGroup } from "./safety/candidates";
 import { listFlinkStartChecks } from "./safety/configuration";
 import { traits } from "./traits";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages(
   "flink",
@@ -48,7 +49,7 @@ export const flink = defineEngine(
     totals,
     startRank: 90,
     discovery: flinkDiscovery,
-    keyMetrics: ["figure.records", "figure.checkpointAge", "figure.backpressure", "figure.runningJobs"],
+    keyMetrics,
     versions: flinkSupportedVersions,
     probes: createFlinkProbes,
     snapshot: buildFlinkSnapshot,

@@ -1,16 +1,21 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { applicationMetrics, jobManagerMetrics, taskManagerMetrics } from "./views/metrics";
 
-export const traits = declareTraits("flink", {
+const own: TraitDeclarations = {
   "no-data": ["flink/title"],
   replica: ["flink/role.standby"],
   plain: ["flink/role.running"],
-  service: ["flink/figure.service"],
   copies: ["flink/table.checkpoints"],
   checkpoints: ["flink/table.checkpoints"],
   jobs: ["flink/table.jobs", "flink/table.rememberedJobs"],
   history: ["flink/column.checkpointAge", "flink/column.backpressure", "flink/column.pendingRecords"],
   leadership: ["flink/tolerance.jobManagers"],
-  workload: ["flink/figure.records"],
-  additive: ["flink/figure.records"],
-  featured: ["flink/column.pendingRecords", "flink/figure.freeSlots", "flink/figure.taskManagers", "flink/figure.heap"],
-});
+  featured: ["flink/column.pendingRecords"],
+};
+
+export const traits = declareTraits(
+  "flink",
+  own,
+  collectMetricTraits(applicationMetrics, jobManagerMetrics, taskManagerMetrics),
+);

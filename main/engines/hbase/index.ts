@@ -30,6 +30,7 @@ import { assessHbaseBalance } from "./views/balance";
 import { assessHbaseConsistency } from "./views/consistency";
 import { listHbaseMembers } from "./views/members";
 import { describeHbaseShell } from "./client-program";
+import { keyMetrics } from "./views/metrics";
 
 /** The engine for Apache HBase in distributed mode. */
 export const hbase = defineEngine({
@@ -41,7 +42,7 @@ export const hbase = defineEngine({
   totals,
   startRank: 60,
   discovery: hbaseDiscovery,
-  keyMetrics: ["figure.requests", "figure.inTransition", "figure.compactionQueue"],
+  keyMetrics,
   probes: createHbaseProbes,
   snapshot: buildHbaseSnapshot,
   activity: listHbaseActivity,

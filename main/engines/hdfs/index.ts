@@ -57,6 +57,7 @@ import zhCN from "./messages.zh-CN.json";
 import { describeOutage } from "./lost-name-node";
 import { traits } from "./traits";
 import { inspectHdfsReboot } from "./reboot";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages(
   "hdfs",
@@ -80,7 +81,7 @@ export const hdfs = defineEngine(
     totals,
     startRank: 30,
     discovery: hdfsDiscovery,
-    keyMetrics: ["figure.traffic", "figure.used", "blocks/under-replicated", "blocks/missing"],
+    keyMetrics,
     versions: hdfsVersions,
     probes: createHdfsProbes,
     snapshot: buildHdfsSnapshot,

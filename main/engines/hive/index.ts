@@ -4,7 +4,6 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { declareTraits } from "../api/traits";
 import { groupDaemonsByKind } from "../shared/daemons/daemon-groups";
 import { daemonMessages } from "../shared/daemons/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
@@ -20,18 +19,12 @@ import { hiveSafetyFacts } from "./safety";
 import { hiveSettings, listHiveDependencies, serviceNames } from "./settings";
 import { buildHiveSnapshot } from "./snapshot";
 import { assessHiveFailureImpact, assessHiveTolerance } from "./tolerance";
-import { assessHiveBalance, assessHiveConsistency, listHiveMembers } from "./views";
+import { assessHiveBalance } from "./balance";
+import { assessHiveConsistency } from "./consistency";
+import { listHiveMembers } from "./members";
+import { traits } from "./traits";
 import { describeBeeline } from "./client-program";
-
-const traits = declareTraits("hive", {
-  "no-data": ["hive/title"],
-  column: ["hive/figure.responseTime"],
-  peer: ["hive/role.running", "hive/role.starting", "hive/role.failing"],
-  plain: ["hive/role.running"],
-  service: ["hive/figure.service"],
-  utilisation: ["hive/figure.heap"],
-  "must-agree": ["hive/claim.database"],
-});
+import { keyMetrics } from "./metrics";
 
 /** The engine for Apache Hive's metastore and HiveServer2. */
 export const hive = defineEngine({
@@ -43,7 +36,7 @@ export const hive = defineEngine({
   totals,
   startRank: 70,
   discovery: hiveDiscovery,
-  keyMetrics: ["figure.connections", "figure.responseTime", "figure.heap"],
+  keyMetrics,
   probes: createHiveProbes,
   snapshot: buildHiveSnapshot,
   versions: {

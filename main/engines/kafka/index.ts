@@ -48,6 +48,7 @@ import { kafkaSafety } from "./safety";
 import { listUnreadMessages } from "./unread";
 import { traits } from "./traits";
 import { inspectKafkaReboot } from "./reboot";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -62,7 +63,7 @@ export const kafka = defineEngine(
     totals,
     startRank: 50,
     discovery: kafkaDiscovery,
-    keyMetrics: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],
+    keyMetrics,
     versions: kafkaVersions,
     probes: createKafkaProbes,
     snapshot: buildKafkaSnapshot,

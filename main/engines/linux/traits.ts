@@ -1,7 +1,5 @@
 import { declareTraits } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { hostMetrics } from "./metrics";
 
-export const traits = declareTraits("linux", {
-  utilisation: ["linux/figure.cpu", "linux/figure.memoryUsed", "linux/figure.fullestDisk"],
-  additive: ["linux/figure.load"],
-  featured: ["linux/figure.fullestDisk", "linux/figure.memoryUsed", "linux/figure.ioStalled", "linux/figure.load"],
-});
+export const traits = declareTraits("linux", {}, collectMetricTraits(hostMetrics));

@@ -48,6 +48,7 @@ import { inspectMysqlReboot } from "./reboot";
 import { cancelConditionChecks } from "./activity/cancel-statements";
 import { describeMysqlActivity, listMysqlLimits } from "./activity/record";
 import { describeMysqlClient } from "./client-program";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages(
   "mysql",
@@ -74,7 +75,7 @@ export const mysql = defineEngine(
         totals,
         greeting: "mysql",
         discovery: mysqlDiscovery,
-        keyMetrics: ["figure.requests", "figure.lagTime", "figure.queue", "figure.connections", "figure.commits"],
+        keyMetrics,
         probes: createMysqlProbes,
         snapshot: buildMysqlSnapshot,
         remember: rememberPrimary,

@@ -1,24 +1,15 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { mysqlMetrics } from "./views/metrics";
 
-export const traits = declareTraits("mysql", {
+const own: TraitDeclarations = {
   "full-copies": ["mysql/title"],
   peer: ["mysql/role.synced"],
-  lag: ["mysql/figure.lagTime", "mysql/figure.lagTransactions"],
-  "lag-time": ["mysql/figure.lagTime"],
-  "lag-time-title": ["mysql/figure.lagTime"],
-  "first-column": ["mysql/figure.pairSide", "mysql/figure.pairInbound"],
-  column: ["mysql/figure.requests"],
   copies: ["mysql/table.roles"],
   "link-source": ["mysql/column.upstream"],
   "link-state": ["mysql/column.link"],
   "link-lag": ["mysql/column.lagBytes"],
   "link-up": ["mysql/link.up"],
-  additive: ["mysql/figure.commits"],
-  featured: [
-    "mysql/figure.slowQueries",
-    "mysql/figure.runningThreads",
-    "mysql/figure.lockWaits",
-    "mysql/figure.longestStatement",
-    "mysql/figure.hitRatio",
-  ],
-});
+};
+
+export const traits = declareTraits("mysql", own, collectMetricTraits(mysqlMetrics));

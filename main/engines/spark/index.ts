@@ -30,6 +30,7 @@ import { assessSparkConsistency } from "./views/consistency";
 import { listSparkMembers } from "./views/members";
 import { assessSparkFailureImpact, assessSparkTolerance } from "./views/redundancy";
 import { traits } from "./traits";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages("spark", { en, "zh-CN": zhCN }, daemonMessages);
 
@@ -43,7 +44,7 @@ export const spark = defineEngine({
   totals,
   startRank: 80,
   discovery: sparkDiscovery,
-  keyMetrics: ["figure.tasks", "figure.running", "figure.waiting", "figure.freeCores"],
+  keyMetrics,
   probes: createSparkProbes,
   snapshot: buildSparkSnapshot,
   versions: {

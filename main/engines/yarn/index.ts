@@ -41,6 +41,7 @@ import { yarnFileChecks } from "./safety/start-files";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { traits } from "./traits";
+import { keyMetrics } from "./metrics";
 
 const messages = mergeWithSharedMessages(
   "yarn",
@@ -70,7 +71,7 @@ export const yarn = defineEngine(
     totals,
     startRank: 40,
     discovery: yarnDiscovery,
-    keyMetrics: ["figure.allocations", "figure.running", "figure.applicationsWaiting", "figure.memoryUsed"],
+    keyMetrics,
     versions: yarnSupportedVersions,
     probes: createYarnProbes,
     snapshot: buildYarnSnapshot,

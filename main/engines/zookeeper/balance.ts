@@ -1,6 +1,8 @@
 import type { ClusterLoadDistribution } from "../../../contract/model/balance";
-import { computeDistributionAcrossMembers } from "../shared/views/shares";
-import { buildRequestRateMetric, readServerMetric } from "./members";
+import { measure } from "../shared/views/metric-table";
+import { getMetricNumber } from "../shared/views/metric-values";
+import { distributeMetric } from "../shared/views/shares";
+import { zookeeperMetrics } from "./metrics";
 import type { EnsembleSnapshot } from "./snapshot";
 
 /**
@@ -15,23 +17,14 @@ const minConnectionsForSkew = 30;
  * Compares client connections, watches and request rates across the ZooKeeper servers. Data size is not compared,
  * because every server stores all the data.
  */
-export function assessZookeeperBalance({ servers }: EnsembleSnapshot): readonly ClusterLoadDistribution[] {
-  const connections = servers.reduce(
-    (sum, { measured }) =>
-      sum + (measured.kind === "value" ? (measured.value.number("num_alive_connections") ?? 0) : 0),
-    0,
-  );
+export function assessZookeeperBalance(snapshot: EnsembleSnapshot): readonly ClusterLoadDistribution[] {
+  const { servers } = snapshot;
+  const { connections, watches, requests } = zookeeperMetrics;
+  const total = servers.reduce((sum, one) => sum + (getMetricNumber(measure(connections, one, snapshot)) ?? 0), 0);
+  const tolerance = total < minConnectionsForSkew ? null : maxConnectionSkew;
   return [
-    computeDistributionAcrossMembers(
-      "zookeeper/balance.connections",
-      "count",
-      servers,
-      (server) => readServerMetric(server, "count", "num_alive_connections"),
-      { tolerance: connections < minConnectionsForSkew ? null : maxConnectionSkew },
-    ),
-    computeDistributionAcrossMembers("zookeeper/balance.watches", "count", servers, (server) =>
-      readServerMetric(server, "count", "watch_count"),
-    ),
-    computeDistributionAcrossMembers("zookeeper/balance.packets", "per-second", servers, buildRequestRateMetric),
+    distributeMetric("zookeeper/balance.connections", connections, servers, snapshot, { tolerance }),
+    distributeMetric("zookeeper/balance.watches", watches, servers, snapshot),
+    distributeMetric("zookeeper/balance.packets", requests, servers, snapshot),
   ];
 }

@@ -39,6 +39,7 @@ import { zookeeperSafety } from "./safety";
 import { traits } from "./traits";
 import { inspectZookeeperReboot } from "./reboot";
 import { describeZkCli } from "./client-program";
+import { keyMetrics } from "./metrics";
 
 const messages = mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -53,7 +54,7 @@ export const zookeeper = defineEngine(
     totals,
     startRank: 10,
     discovery: zookeeperDiscovery,
-    keyMetrics: ["figure.requests", "figure.latency", "figure.waiting", "figure.connections"],
+    keyMetrics,
     versions: zookeeperSupportedVersions,
     probes: createZookeeperProbes,
     snapshot: buildEnsembleSnapshot,

@@ -1,19 +1,14 @@
-import { declareTraits } from "../api/traits";
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { collectMetricTraits } from "../shared/views/metric-table";
+import { zookeeperMetrics } from "./metrics";
 
-export const traits = declareTraits("zookeeper", {
-  column: ["zookeeper/figure.latency"],
-  "in-duration": ["zookeeper/figure.latency"],
-  "in-count": ["zookeeper/figure.connections"],
+const own: TraitDeclarations = {
   copies: ["zookeeper/table.transactions"],
   history: ["zookeeper/column.behind"],
   "lag-chart": ["zookeeper/column.behind"],
   "link-lag": ["zookeeper/column.behind"],
   "must-agree": ["zookeeper/claim.acceptedEpoch"],
-  featured: [
-    "zookeeper/column.behind",
-    "zookeeper/figure.fsync",
-    "zookeeper/figure.watches",
-    "zookeeper/figure.nodes",
-    "zookeeper/figure.data",
-  ],
-});
+  featured: ["zookeeper/column.behind"],
+};
+
+export const traits = declareTraits("zookeeper", own, collectMetricTraits(zookeeperMetrics));

@@ -1,6 +1,6 @@
 import { getMetricNumber } from "../../shared/views/metric-values";
 import type { CassandraRepair } from "../readings/parsers";
-import { getDataSizeMetric } from "../views/members";
+import { getDataSizeMetric } from "../views/metrics";
 import { listSuccessfulRepairs } from "../repair/repair-status";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../repair/subranges";

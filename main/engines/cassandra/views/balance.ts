@@ -4,7 +4,7 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
 import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../../shared/views/metric-values";
 import { computeDistributionAcrossMembers } from "../../shared/views/shares";
-import { getDataSizeMetric, computeRequestRate } from "./members";
+import { getDataSizeMetric, computeRequestRate } from "./metrics";
 import { computeEffectiveOwnership } from "../ring";
 import { unknownTokenOwnershipMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 

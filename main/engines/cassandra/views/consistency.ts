@@ -6,7 +6,7 @@ import type {
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { buildDetailTable } from "../../shared/views/detail-table";
-import { extractMetric, createNotApplicableValue } from "../../shared/views/metric-values";
+import { extractMetric, notApplicable } from "../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { listRepairableTables, getLastRepairTime } from "../repair/repair-status";
 import { computeEffectiveOwnership } from "../ring";
@@ -71,7 +71,7 @@ function buildNodeTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
         ({ missedBy, seenAliveBy }) => {
           if (missedBy.length > 0) return missedBy.map(({ member }) => member).join(", ");
           return seenAliveBy.length > 0
-            ? createNotApplicableValue(createMessage("cassandra/heard-by-all"))
+            ? notApplicable("cassandra/heard-by-all")
             : createMessage("cassandra/needs-two-readings");
         },
       ],
@@ -184,8 +184,7 @@ function buildRepairTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable 
       [
         "cassandra/column.repaired",
         "instant",
-        (table) =>
-          getLastRepairTime(snapshot, table) ?? createNotApplicableValue(createMessage("cassandra/never-repaired")),
+        (table) => getLastRepairTime(snapshot, table) ?? notApplicable("cassandra/never-repaired"),
       ],
       ["cassandra/column.within", "duration", ({ graceMs }) => graceMs],
     ],

@@ -5,7 +5,7 @@ import { recentEventMs, type RecentEvents } from "../recent-events";
 import { listShardsOn } from "../shards";
 import { type SearchNode, type SearchSnapshot, getTier } from "../snapshot";
 import { listComparablePeers } from "../views/balance";
-import { measureGrowthPerSecond } from "../views/members";
+import { measureGrowthPerSecond } from "../views/metrics";
 import { type SearchRule, createNodeRule } from "./common";
 
 const watermarkLevels = { flood_stage: "critical", high: "degraded", low: "watch" } as const;

@@ -1,15 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { ClusterLoadDistribution, RunningDataTransfer } from "../../../../contract/model/balance";
-import type { MetricUnit, ObservedMetric } from "../../../../contract/model/metric";
 import { memoizeByObject } from "../../shared/memoize";
 import { getDetailValue } from "../../shared/rest/details";
-import { extractMetric } from "../../shared/views/metric-values";
-import { getValueOrNotReportedMessage } from "../../shared/views/not-reported";
-import { computeDistributionAcrossMembers } from "../../shared/views/shares";
+import { distributeMetric } from "../../shared/views/shares";
 import { listAwarenessAttributes, listExclusions } from "../readings/cluster-settings";
 import { getValue } from "../readings/response";
 import { type SearchNode, type SearchSnapshot, findZone, getTier, isInCluster, listDataNodes } from "../snapshot";
-import { computeDiskUse, countShards, measureRequests } from "./members";
+import { dataNodeMetrics, nodeMetrics } from "./metrics";
 
 export function isExcluded({ settings }: SearchSnapshot, { identity }: SearchNode): boolean {
   return settings !== null && identity.kind === "value" && listExclusions(settings, identity.value).length > 0;
@@ -36,27 +33,15 @@ export function listComparablePeers(snapshot: SearchSnapshot, node: SearchNode):
 export function assessSearchBalance(snapshot: SearchSnapshot): readonly ClusterLoadDistribution[] {
   const nodes = listDataNodes(snapshot);
   const zones = new Map(nodes.map((node) => [node.member, findZone(snapshot, node)]));
-  const show = (
-    name: string,
-    unit: MetricUnit,
-    measure: (node: SearchNode) => ObservedMetric,
-  ): ClusterLoadDistribution => {
-    const distribution = computeDistributionAcrossMembers(`elasticsearch/balance.${name}`, unit, nodes, measure);
+  const { shards, store, disk, requests } = dataNodeMetrics;
+  return Object.entries({ shards, store, disk, requests, cpu: nodeMetrics.cpu }).map(([name, metric]) => {
+    const distribution = distributeMetric(`elasticsearch/balance.${name}`, metric, nodes, snapshot);
     const shares = distribution.shares.map((share) => {
       const group = zones.get(share.member);
       return group === undefined ? share : { ...share, group };
     });
     return { ...distribution, shares };
-  };
-  return [
-    show("shards", "count", (node) => countShards(snapshot, node)),
-    show("store", "bytes", ({ stats }) => extractMetric(stats, "bytes", ({ storeBytes }) => storeBytes)),
-    show("disk", "ratio", ({ stats }) => extractMetric(stats, "ratio", computeDiskUse)),
-    show("requests", "per-second", measureRequests),
-    show("cpu", "ratio", ({ stats }) =>
-      extractMetric(stats, "ratio", (one) => getValueOrNotReportedMessage(one.cpuRatio)),
-    ),
-  ];
+  });
 }
 
 const maxShownTransfers = 20;

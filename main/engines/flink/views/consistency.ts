@@ -11,14 +11,14 @@ import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import {
   createMetricWithValue,
   createMissingMetric,
-  createNotApplicableValue,
   extractMetric,
   type NotApplicable,
+  notApplicable,
 } from "../../shared/views/metric-values";
 import { isSameAddress } from "../election";
 import { hasCheckpointsInHeap } from "../health/checkpoints";
 import { computeCheckpointAgeMs, createJobNamer, isStreaming, listActiveJobsWithMemory, type ActiveJob } from "../jobs";
-import { pickHeapRatio } from "./members";
+import { selectHeapRatio } from "./metrics";
 import type { RememberedJob } from "../memory";
 import type { FlinkSnapshot, JobManager, RestoredState } from "../model";
 import { findHighestVertex, sumPendingRecords } from "../ongoing";
@@ -26,8 +26,6 @@ import { findLatestRestorePoint, isJobLost, sumRecordsPerSecond } from "../remem
 import { computeSubtaskSkew } from "../rest/jobs";
 import { listRegistrations, nameRegistration } from "../snapshot";
 import { classifyStorage } from "../storage";
-
-const notApplicable = (code: MessageCode): NotApplicable => createNotApplicableValue(createMessage(code));
 
 export function assessFlinkConsistency(snapshot: FlinkSnapshot): ClusterConsistencyReport {
   return {
@@ -234,7 +232,7 @@ function buildTaskManagerTable(snapshot: FlinkSnapshot): ConsistencyDetailsTable
       ["flink/column.address", "text", ({ address }) => formatAddress(address)],
       ["flink/figure.slots", "count", ({ slots }) => slots],
       ["flink/figure.freeSlots", "count", ({ freeSlots }) => freeSlots],
-      ["flink/figure.heap", "ratio", ({ jvm }) => (jvm.kind === "value" ? pickHeapRatio(jvm.value) : jvm.reason)],
+      ["flink/figure.heap", "ratio", selectHeapRatio],
     ],
     complete: registered !== null,
     evidence: [snapshot.reportEvidence],

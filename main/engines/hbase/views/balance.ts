@@ -1,44 +1,20 @@
-import { createMessage } from "../../../../contract/i18n/message";
 import type { ClusterLoadDistribution } from "../../../../contract/model/balance";
-import type { ObservedMetric } from "../../../../contract/model/metric";
-import { createMetricWithValue, extractMetric } from "../../shared/views/metric-values";
-import { computeDistributionAcrossMembers } from "../../shared/views/shares";
+import { createMetricWithValue } from "../../shared/views/metric-values";
+import { computeDistributionAcrossMembers, distributeMetric } from "../../shared/views/shares";
 import { getValue } from "../probes";
-import { isDown, type HbaseSnapshot, type RegionServer } from "../snapshot";
+import { isDown, type HbaseSnapshot } from "../snapshot";
+import { regionServerMetrics } from "./metrics";
 
 /** A server that is down or draining is meant to have no regions. */
 const listBalanced = ({ servers }: HbaseSnapshot) =>
   servers.filter((one) => !isDown(one) && !one.isDraining && !one.isListedDead);
-
-export function measureRegions({ readings, answer }: RegionServer): ObservedMetric {
-  return extractMetric(
-    readings.server ?? answer,
-    "count",
-    () => getValue(readings.server)?.regionCount ?? createMessage("probe/not-told"),
-  );
-}
-
-export function measureRequests({ requestsPerSecond, answer }: RegionServer): ObservedMetric {
-  return extractMetric(answer, "per-second", () => requestsPerSecond ?? createMessage("hbase/needs-two-readings"));
-}
-
-export function measureStoreBytes({ readings, answer }: RegionServer): ObservedMetric {
-  return extractMetric(answer, "bytes", () => getValue(readings.server)?.storeBytes ?? createMessage("probe/not-told"));
-}
-
-export function measureLocality({ readings, answer }: RegionServer): ObservedMetric {
-  const metrics = getValue(readings.server);
-  return extractMetric(answer, "ratio", () =>
-    metrics?.storeBytes ? metrics.localRatio : { none: createMessage("hbase/no-files") },
-  );
-}
 
 /** HBase's balancer weighs more than the counts, and leaves a difference of a region or two. */
 export function assessRegionCounts(snapshot: HbaseSnapshot): ClusterLoadDistribution {
   const servers = listBalanced(snapshot);
   const total = servers.reduce((sum, { readings }) => sum + (getValue(readings.server)?.regionCount ?? 0), 0);
   const tolerance = 1 + Math.max(0.3, (1.5 * servers.length) / Math.max(1, total));
-  return computeDistributionAcrossMembers("hbase/balance.regions", "count", servers, measureRegions, {
+  return distributeMetric("hbase/balance.regions", regionServerMetrics.regions, servers, snapshot, {
     tolerance: Math.round(tolerance * 10) / 10,
   });
 }
@@ -61,9 +37,9 @@ export function assessHbaseBalance(snapshot: HbaseSnapshot): readonly ClusterLoa
   );
   return [
     assessRegionCounts(snapshot),
-    computeDistributionAcrossMembers("hbase/balance.bytes", "bytes", servers, measureStoreBytes),
-    computeDistributionAcrossMembers("hbase/balance.requests", "per-second", servers, measureRequests),
-    computeDistributionAcrossMembers("hbase/balance.locality", "ratio", servers, measureLocality),
+    distributeMetric("hbase/balance.bytes", regionServerMetrics.storeBytes, servers, snapshot),
+    distributeMetric("hbase/balance.requests", regionServerMetrics.requests, servers, snapshot),
+    distributeMetric("hbase/balance.locality", regionServerMetrics.locality, servers, snapshot),
     ...(busiest.length > 0 ? [ofRegions] : []),
   ];
 }

@@ -3,9 +3,10 @@ import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metr
 import { createMessage } from "../../../../contract/i18n/message";
 import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../../shared/views/metric-values";
 import { chooseBalanceGoal, withoutGoal } from "../../shared/views/balance-goal";
-import { computeDistributionAcrossMembers } from "../../shared/views/shares";
+import { measure, type Metric } from "../../shared/views/metric-table";
+import { computeDistributionAcrossMembers, distributeMetric } from "../../shared/views/shares";
 import { formatPartitionName, type LogDirectory } from "../readings/parsers";
-import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
+import { kafkaMetrics } from "./metrics";
 import { computeReplicaCopyProgress, listPartitionPlacements, listBrokerCapacities } from "../placement/placement";
 import { allPartitionsTargetName, rebalancePartitions } from "../recovery/move-partitions";
 import { checkZooKeeperConfirmsController } from "../recovery/zookeeper-mode";
@@ -15,30 +16,27 @@ import { planPartitionRebalance } from "../placement/rebalance";
 
 const tolerance = 1.2;
 
+type KafkaMetric = Metric<KafkaServer, KafkaSnapshot>;
+
 export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly ClusterLoadDistribution[] {
   const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   const plans = previewRebalance(snapshot);
-  const leaders = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "leaders");
-  const replicas = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "replicas");
+  const { leaders, replicas, data: bytes, messages } = kafkaMetrics;
+  const listBrokerShares = (metric: KafkaMetric): Shares =>
+    brokers.map((server) => ({ member: server.member, amount: measure(metric, server, snapshot) }));
   const listAllDirectoryShares = (unit: MetricUnit, getAmount: (directory: LogDirectory) => number): Shares =>
     brokers.flatMap((server) => listDirectoryShares(server, unit, getAmount));
   const disks = listAllDirectoryShares("bytes", ({ usedBytes }) => usedBytes);
   const counts = [
-    computeDistributionAcrossMembers("kafka/balance.leaders", "count", brokers, leaders, {
-      tolerance,
-      plan: plans.leaders,
-    }),
-    computeDistributionAcrossMembers("kafka/balance.replicas", "count", brokers, replicas, {
-      tolerance,
-      plan: plans.replicas,
-    }),
+    distributeMetric("kafka/balance.leaders", leaders, brokers, snapshot, { tolerance, plan: plans.leaders }),
+    distributeMetric("kafka/balance.replicas", replicas, brokers, snapshot, { tolerance, plan: plans.replicas }),
   ];
-  const data = assessLoadBalance("kafka/balance.bytes", "bytes", listBrokerShares(brokers, getDataSizeMetric));
+  const data = assessLoadBalance("kafka/balance.bytes", "bytes", listBrokerShares(bytes));
   const balances = [
     // One recovery evens both counts, and it would refill a broker that has just been relieved.
     ...(chooseBalanceGoal(plans.replicas, data) === "data" ? counts.map(withoutGoal) : counts),
     data,
-    assessLoadBalance("kafka/balance.messages", "per-second", listBrokerShares(brokers, getMessageRateMetric)),
+    assessLoadBalance("kafka/balance.messages", "per-second", listBrokerShares(messages)),
     ...(disks.length > brokers.length
       ? [
           assessLoadBalance("kafka/balance.directories", "bytes", disks),
@@ -50,8 +48,8 @@ export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly ClusterLoa
       : [
           assessCountBalance("kafka/balance.rack-leaders", sumByRack(snapshot, leaders)),
           assessCountBalance("kafka/balance.rack-replicas", sumByRack(snapshot, replicas)),
-          assessLoadBalance("kafka/balance.rack-bytes", "bytes", sumByRack(snapshot, getDataSizeMetric)),
-          assessLoadBalance("kafka/balance.rack-messages", "per-second", sumByRack(snapshot, getMessageRateMetric)),
+          assessLoadBalance("kafka/balance.rack-bytes", "bytes", sumByRack(snapshot, bytes)),
+          assessLoadBalance("kafka/balance.rack-messages", "per-second", sumByRack(snapshot, messages)),
         ]),
   ];
   const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [getServerName(snapshot, id), rack]));
@@ -88,12 +86,12 @@ type Shares = ClusterLoadDistribution["shares"];
 const minLoadForImbalance = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<MetricUnit, number>>;
 
 function assessLoadBalance(
-  measure: string,
+  title: string,
   unit: keyof typeof minLoadForImbalance,
   shares: Shares,
 ): ClusterLoadDistribution {
   const isSignificant = shares.some(({ amount }) => (getMetricNumber(amount) ?? 0) >= minLoadForImbalance[unit]);
-  return computeDistributionAcrossMembers(measure, unit, shares, ({ amount }) => amount, {
+  return computeDistributionAcrossMembers(title, unit, shares, ({ amount }) => amount, {
     tolerance: isSignificant ? tolerance : null,
   });
 }
@@ -102,15 +100,10 @@ function assessLoadBalance(
  * Shows how replica or leader counts are spread over racks or disks. The result is never flagged as an imbalance,
  * because racks and brokers differ in size and uneven counts are normal.
  */
-const assessCountBalance = (measure: string, shares: Shares): ClusterLoadDistribution =>
-  computeDistributionAcrossMembers(measure, "count", shares, ({ amount }) => amount);
+const assessCountBalance = (title: string, shares: Shares): ClusterLoadDistribution =>
+  computeDistributionAcrossMembers(title, "count", shares, ({ amount }) => amount);
 
 const countReplicas = ({ sizes }: LogDirectory): number => [...sizes.values()].reduce((sum, { size }) => sum + size, 0);
-
-const listBrokerShares = (
-  brokers: readonly KafkaServer[],
-  getAmount: (server: KafkaServer) => ObservedMetric,
-): Shares => brokers.map((server) => ({ member: server.member, amount: getAmount(server) }));
 
 function listDirectoryShares(
   { member, directories }: KafkaServer,
@@ -128,14 +121,15 @@ function listDirectoryShares(
 }
 
 /** Sums a metric over each rack's active brokers. A rack's sum is missing if any of its brokers' values is missing. */
-function sumByRack({ layout, servers }: KafkaSnapshot, getAmount: (server: KafkaServer) => ObservedMetric): Shares {
+function sumByRack(snapshot: KafkaSnapshot, metric: KafkaMetric): Shares {
+  const { layout, servers } = snapshot;
   const sums = new Map<string, ObservedMetric>();
   for (const { id, host, rack } of layout?.brokers ?? []) {
     const server = servers.find(({ nodeId }) => nodeId === id);
     const own =
       server === undefined
         ? createMissingMetric(createMessage("kafka/not-in-inventory", { host }), null)
-        : getAmount(server);
+        : measure(metric, server, snapshot);
     const sum = sums.get(rack ?? "");
     if (sum !== undefined && sum.state !== "known") continue;
     sums.set(rack ?? "", own.state === "known" ? { ...own, value: Number(own.value) + Number(sum?.value ?? 0) } : own);

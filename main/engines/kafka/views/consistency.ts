@@ -2,7 +2,7 @@ import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../..
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
 import { buildDetailTable } from "../../shared/views/detail-table";
-import { extractMetric, createNotApplicableValue } from "../../shared/views/metric-values";
+import { extractMetric, notApplicable } from "../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import {
   estimateConsumerLagMs,
@@ -89,8 +89,7 @@ function buildPartitionTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable {
       [
         "kafka/column.leader",
         "text",
-        ({ leader }) =>
-          leader < 0 ? createNotApplicableValue(createMessage("kafka/nobody-leads")) : getServerName(snapshot, leader),
+        ({ leader }) => (leader < 0 ? notApplicable("kafka/nobody-leads") : getServerName(snapshot, leader)),
       ],
       ["kafka/column.inSync", "text", ({ inSync }) => names(inSync)],
       ["kafka/column.lacking", "text", ({ lacking }) => names(lacking)],
@@ -175,7 +174,7 @@ function buildTransactionTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable
           memberState.kind === "open"
             ? memberState.name
             : memberState.kind === "hanging"
-              ? createNotApplicableValue(createMessage("kafka/no-coordinator"))
+              ? notApplicable("kafka/no-coordinator")
               : memberState.reason,
       ],
       ["kafka/column.idle", "duration", ({ idleMs }) => idleMs],
@@ -183,8 +182,7 @@ function buildTransactionTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable
       [
         "kafka/column.groups",
         "text",
-        ({ groups }) =>
-          groups.length === 0 ? createNotApplicableValue(createMessage("kafka/nobody-waits")) : groups.join(", "),
+        ({ groups }) => (groups.length === 0 ? notApplicable("kafka/nobody-waits") : groups.join(", ")),
       ],
     ],
     complete:

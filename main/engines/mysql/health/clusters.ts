@@ -8,7 +8,7 @@ import {
   isClusterWriter,
   listClusteredServers,
 } from "../groups";
-import { measureFlowControlShare, measureIncrease } from "../views/members";
+import { measureFlowControlShare, measureIncrease } from "../views/metrics";
 import { acceptsWrites } from "../readings/server-state";
 import { isDown, isDownstreamOf, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { createRunningServerRule, joinNames, type Rule } from "./rules";

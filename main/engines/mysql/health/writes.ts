@@ -1,6 +1,6 @@
 import type { Sessions } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
-import { measureIncrease } from "../views/members";
+import { measureIncrease } from "../views/metrics";
 import { acceptsWrites, isSemiSyncStrict } from "../readings/server-state";
 import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { createRunningServerRule, type Rule } from "./rules";

@@ -8,8 +8,7 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
-import { createNotApplicableValue, extractMetric } from "../../shared/views/metric-values";
-import { getValueOrNotReportedMessage } from "../../shared/views/not-reported";
+import { extractMetric, notApplicable } from "../../shared/views/metric-values";
 import { findErrantGtids, findGtidsLostByPrimary } from "../divergence";
 import { getGaleraStatus, getMembership, listClusteredServers, type Membership } from "../groups";
 import { abbreviateGtids, uniteGtids } from "../gtid";
@@ -101,7 +100,7 @@ function getMembershipMetric(
 ): ObservedMetric {
   return extractMetric<unknown>(server.clustering === "group" ? server.groupMembers : server.status, unit, () => {
     const membership = getMembership(server);
-    return getValueOrNotReportedMessage(membership && pick(membership));
+    return membership && pick(membership);
   });
 }
 
@@ -174,7 +173,7 @@ function buildReplicaTable(snapshot: MysqlSnapshot): ConsistencyDetailsTable {
       [
         "mysql/column.delay",
         "duration",
-        ({ channel }) => channel.delaySeconds * 1_000 || createNotApplicableValue(createMessage("mysql/no-delay")),
+        ({ channel }) => channel.delaySeconds * 1_000 || notApplicable("mysql/no-delay"),
       ],
       ["mysql/column.filters", "text", ({ channel }) => channel.filters.join("; ") || "mysql/word.none"],
     ],

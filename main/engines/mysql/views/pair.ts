@@ -1,36 +1,35 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
-import type { NamedMetric } from "../../../../contract/model/health";
-import { createNotApplicableValue, extractMetric } from "../../shared/views/metric-values";
+import { notApplicable, type Selected } from "../../shared/views/metric-values";
 import { listLinksOfServer, measureProvenLagMs, silenceLimitMs, type ReplicationLink } from "../lag";
 import { listActiveMasters } from "../pair";
 import { isRunning, type MysqlServer, type MysqlSnapshot } from "../snapshot";
 
-/** Shows which master of a pair takes the writes, and the state of the replication into this one. */
-export function listPairMetrics(snapshot: MysqlSnapshot, server: MysqlServer): readonly NamedMetric[] {
-  if (snapshot.clustering !== null || !snapshot.servers.some(({ isInRing }) => isInRing)) return [];
-  const link = server.isInRing ? listLinksOfServer(snapshot, server).find(({ source }) => source?.isInRing) : undefined;
-  const outside = createNotApplicableValue(createMessage("mysql/pair.outside"));
-  const side = extractMetric(server.state, "text", () => {
-    if (link === undefined) return outside;
-    if (server.memberState.kind !== "primary") return "mysql/pair.standby";
-    const active = listActiveMasters(snapshot);
-    if (active.length === 0) return createMessage("mysql/pair.no-write-seen");
-    return active.includes(link.replica) ? "mysql/pair.active" : "mysql/pair.writable-standby";
-  });
-  const inbound = extractMetric(server.state, "text", () => {
-    if (link?.source == null) return outside;
-    const fault = findFault(link);
-    return (
-      fault ??
-      (isRunning(link.source)
-        ? "mysql/pair.replicating"
-        : createMessage("mysql/source-not-read", { source: link.source.member }))
-    );
-  });
-  return [
-    { name: "mysql/figure.pairSide", figure: side },
-    { name: "mysql/figure.pairInbound", figure: inbound },
-  ];
+export function hasPair(_: MysqlServer, { clustering, servers }: MysqlSnapshot): boolean {
+  return clustering === null && servers.some(({ isInRing }) => isInRing);
+}
+
+/** Says which master of a pair takes the writes. */
+export function selectPairSide(_: unknown, server: MysqlServer, snapshot: MysqlSnapshot): Selected {
+  const link = findInboundLink(snapshot, server);
+  if (link === undefined) return notApplicable("mysql/pair.outside");
+  if (server.memberState.kind !== "primary") return "mysql/pair.standby";
+  const active = listActiveMasters(snapshot);
+  if (active.length === 0) return createMessage("mysql/pair.no-write-seen");
+  return active.includes(link.replica) ? "mysql/pair.active" : "mysql/pair.writable-standby";
+}
+
+/** Gives the state of the replication into this master. */
+export function selectPairInbound(_: unknown, server: MysqlServer, snapshot: MysqlSnapshot): Selected {
+  const link = findInboundLink(snapshot, server);
+  if (link?.source == null) return notApplicable("mysql/pair.outside");
+  const fault = findFault(link);
+  if (fault !== null) return fault;
+  if (!isRunning(link.source)) return createMessage("mysql/source-not-read", { source: link.source.member });
+  return "mysql/pair.replicating";
+}
+
+function findInboundLink(snapshot: MysqlSnapshot, server: MysqlServer): ReplicationLink | undefined {
+  return server.isInRing ? listLinksOfServer(snapshot, server).find(({ source }) => source?.isInRing) : undefined;
 }
 
 function findFault(link: ReplicationLink): MessageCode | null {

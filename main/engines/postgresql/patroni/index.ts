@@ -53,6 +53,7 @@ import { createPostgresqlSessions } from "../server/activity/live-sessions";
 import { createCancelAction } from "../server/activity/cancel-statements";
 import { listActivity, listKeyLimits } from "../server/activity/record";
 import { describePsql } from "../server/client-program";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages(
   "patroni",
@@ -77,7 +78,7 @@ export const patroni = defineEngine(
       totals,
       startRank: 60,
       discovery: patroniDiscovery,
-      keyMetrics: ["figure.transactions", "figure.lag", "figure.connections", "figure.lockWaits"],
+      keyMetrics,
       hasShapes: true,
       probes: createPatroniProbes,
       snapshot: buildPatroniSnapshot,

@@ -1,22 +1,13 @@
-import { declareTraits } from "../../api/traits";
+import { declareTraits, type TraitDeclarations } from "../../api/traits";
+import { collectMetricTraits } from "../../shared/views/metric-table";
+import { patroniMetrics } from "./views/metrics";
 
-export const traits = declareTraits("patroni", {
+const own: TraitDeclarations = {
   "full-copies": ["patroni/title"],
   leads: ["patroni/role.standby-leader"],
-  lag: ["patroni/figure.lag"],
-  "lag-bytes": ["patroni/figure.lag"],
-  "lag-title": ["patroni/figure.lag"],
-  "lag-chart": ["patroni/figure.lag"],
-  column: ["patroni/figure.lag"],
   copies: ["patroni/table.roles"],
   "link-lag": ["patroni/column.lag"],
   "must-agree": ["patroni/claim.members", "patroni/claim.paused"],
-  throughput: ["patroni/figure.transactions"],
-  workload: ["patroni/figure.transactions"],
-  featured: [
-    "patroni/figure.notReplayed",
-    "patroni/figure.longestIdleTransaction",
-    "patroni/figure.retainedWal",
-    "patroni/figure.hitRatio",
-  ],
-});
+};
+
+export const traits = declareTraits("patroni", own, collectMetricTraits(patroniMetrics));

@@ -59,6 +59,7 @@ import { createPostgresqlSessions } from "../server/activity/live-sessions";
 import { createCancelAction } from "../server/activity/cancel-statements";
 import { listActivity, listKeyLimits } from "../server/activity/record";
 import { describePsql } from "../server/client-program";
+import { keyMetrics } from "./views/metrics";
 
 const messages = mergeWithSharedMessages(
   "postgresql",
@@ -78,7 +79,7 @@ export const postgresql = defineEngine(
     totals,
     discovery: postgresqlDiscovery,
     listFailoverTools: ({ servers }) => listHaManagers(servers),
-    keyMetrics: ["figure.transactions", "figure.lagBytes", "figure.connections", "figure.longestTransaction"],
+    keyMetrics,
     hasShapes: true,
     probes: createPostgresqlProbes,
     snapshot: buildPostgresClusterSnapshot,

@@ -1,11 +1,10 @@
-import { declareTraits } from "../../api/traits";
+import { declareTraits, type TraitDeclarations } from "../../api/traits";
+import { collectMetricTraits } from "../../shared/views/metric-table";
+import { postgresqlMetrics } from "./views/metrics";
 
-export const traits = declareTraits("postgresql", {
+const own: TraitDeclarations = {
   "full-copies": ["postgresql/title"],
   replica: ["postgresql/role.standby"],
-  lag: ["postgresql/figure.lagTime"],
-  "lag-time": ["postgresql/figure.lagTime"],
-  "lag-time-title": ["postgresql/figure.lagTime"],
   history: ["postgresql/column.retainedBytes"],
   "retained-log": ["postgresql/column.retainedBytes"],
   "link-source": ["postgresql/column.upstream"],
@@ -13,13 +12,7 @@ export const traits = declareTraits("postgresql", {
   "link-lag": ["postgresql/column.lagBytes"],
   "link-up": ["streaming"],
   "link-cut": ["postgresql/no-receiver"],
-  throughput: ["postgresql/figure.transactions"],
-  workload: ["postgresql/figure.transactions"],
-  featured: [
-    "postgresql/figure.lagTime",
-    "postgresql/figure.lockWaits",
-    "postgresql/figure.idleInTransaction",
-    "postgresql/figure.hitRatio",
-    "postgresql/column.retainedBytes",
-  ],
-});
+  featured: ["postgresql/column.retainedBytes"],
+};
+
+export const traits = declareTraits("postgresql", own, collectMetricTraits(postgresqlMetrics));

@@ -1,7 +1,6 @@
-import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
-import { extractMetric, createNotApplicableValue } from "../../shared/views/metric-values";
+import { notApplicable, type Selected } from "../../shared/views/metric-values";
 
 /**
  * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's
@@ -43,14 +42,7 @@ export function computeBufferCacheDelta(
 }
 
 /** Returns the cache hit ratio since the previous reading. The cumulative ratio would hide recent changes. */
-export function getCacheHitRatioMetric(
-  state: Reading<BufferCacheCounters>,
-  blocks: BufferCacheAccessDelta | null,
-): ObservedMetric {
-  return extractMetric(state, "ratio", () => {
-    if (blocks === null) return createMessage("probe/needs-two-readings");
-    return blocks.asked === 0
-      ? createNotApplicableValue(createMessage("probe/nothing-read"))
-      : blocks.hit / blocks.asked;
-  });
+export function computeCacheHitRatio(blocks: BufferCacheAccessDelta | null): Selected {
+  if (blocks === null) return createMessage("probe/needs-two-readings");
+  return blocks.asked === 0 ? notApplicable("probe/nothing-read") : blocks.hit / blocks.asked;
 }

@@ -1,13 +1,19 @@
 import type { ClusterLoadDistribution, BalancePlan } from "../../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
-import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../../shared/views/metric-values";
-import { buildRateMetric, buildRedisInfoMetric } from "../server/metrics";
+import {
+  createMetricWithValue,
+  createMissingMetric,
+  getMetricNumber,
+  extractMetric,
+} from "../../shared/views/metric-values";
+import { countedCommands } from "../server/metrics";
 import { chooseBalanceGoal, movesRealData, withoutGoal } from "../../shared/views/balance-goal";
 import { computeDistributionAcrossMembers } from "../../shared/views/shares";
 import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots, type ClusterNodesEntry } from "./topology";
 import type { RedisInfo } from "../../../remote/probe/parse/redis-info";
+import { measure } from "../../shared/views/metric-table";
 
 /**
  * A master counts as balanced if it owns at most 2% more slots than an even share. redis-cli uses the same threshold.
@@ -34,17 +40,15 @@ export type SlotBalanceCriterion = "slots" | "bytes";
 export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly ClusterLoadDistribution[] {
   const masters = listBalanceMasters(snapshot);
   const buildShare = (
-    measure: string,
+    name: string,
     unit: MetricUnit,
     getAmount: (master: Master) => ObservedMetric,
     tolerance: number | null,
     plan: BalancePlan | null = null,
   ): ClusterLoadDistribution =>
-    computeDistributionAcrossMembers(`redis-cluster/balance.${measure}`, unit, masters, getAmount, { tolerance, plan });
+    computeDistributionAcrossMembers(`redis-cluster/balance.${name}`, unit, masters, getAmount, { tolerance, plan });
   const info = (unit: MetricUnit, pick: (info: RedisInfo) => number | null) => (master: Master) =>
-    master.node === null
-      ? unmonitoredMetric
-      : buildRedisInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
+    master.node === null ? unmonitoredMetric : extractMetric(master.node.info, unit, pick);
   const keys = info("count", ({ keyCount }) => keyCount);
   const clients = info("count", ({ clients: { connected } }) => connected);
   const slots = buildShare("slots", "count", getSlotCountMetric, slotTolerance, buildRebalancePlan(snapshot, "slots"));
@@ -94,18 +98,11 @@ function getSlotCountMetric({ known: { ranges }, node }: Master): ObservedMetric
 function getDatasetSizeMetric({ node }: Master): ObservedMetric {
   return node === null
     ? unmonitoredMetric
-    : buildRedisInfoMetric(
-        node,
-        "bytes",
-        createMessage("probe/not-told"),
-        ({ memory }) => memory?.datasetBytes ?? null,
-      );
+    : extractMetric(node.info, "bytes", ({ memory }) => memory?.datasetBytes ?? null);
 }
 
 function getCommandRateMetric({ node }: Master): ObservedMetric {
-  return node === null
-    ? unmonitoredMetric
-    : buildRateMetric(node, "per-second", ({ statistics }) => statistics.commands);
+  return node === null ? unmonitoredMetric : measure(countedCommands, node, null);
 }
 
 /**

@@ -7,12 +7,12 @@ import type {
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { buildDetailTable } from "../../shared/views/detail-table";
-import { extractMetric, createNotApplicableValue } from "../../shared/views/metric-values";
+import { extractMetric, notApplicable } from "../../shared/views/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../server/server";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { formatSlotLayout } from "./health/views";
-import { getClusterReplicaLagMetric } from "./members";
+import { getClusterReplicaLagMetric } from "./metrics";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -71,7 +71,7 @@ function buildShardTable(snapshot: ClusterSnapshot): ConsistencyDetailsTable {
         "text",
         ({ replicas }) =>
           replicas.length === 0
-            ? createNotApplicableValue(createMessage("redis-cluster/no-replica"))
+            ? notApplicable("redis-cluster/no-replica")
             : replicas.map((one) => getNodeName(snapshot, one)).join(", "),
       ],
       ["redis-cluster/column.configEpoch", "count", ({ master }) => master.configEpoch],

@@ -2,7 +2,7 @@ import type { FailureImpact } from "../../../../contract/model/tolerance";
 import { createMessage } from "../../../../contract/i18n/message";
 import { getMetricNumber } from "../../shared/views/metric-values";
 import { assessFailoverImpact } from "../../shared/safety/failover-impact";
-import { getClusterReplicaLagMetric } from "./members";
+import { getClusterReplicaLagMetric } from "./metrics";
 import { formatSlotRanges } from "./topology";
 import {
   isClusterLayoutUnreliable,

@@ -53,6 +53,7 @@ import { redisSessions } from "../server/activity/live-sessions";
 import { createStopScriptAction } from "../server/activity/stop-script";
 import { clusterCanary } from "./canary";
 import { describeRedisCli } from "../server/client-program";
+import { keyMetrics } from "../server/metrics";
 
 const messages = mergeWithSharedMessages(
   "redis-cluster",
@@ -76,7 +77,7 @@ export const redisClusterEngine = defineEngine(
       "redis-cluster/restart-node",
     ),
     discovery: redisClusterDiscovery,
-    keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+    keyMetrics,
     probes: createRedisClusterProbes,
     snapshot: buildRedisClusterSnapshot,
     members: listRedisClusterMembers,

@@ -12,7 +12,9 @@ import { totals } from "./totals";
 import { replicationDiscovery } from "./discovery";
 import { replicationHealthRules } from "./health";
 import { redisLogSourcesAndPatterns } from "./logs";
-import { assessReplicationConsistency, listRedisReplicationMembers, assessReplicationLoadBalance } from "./overview";
+import { assessReplicationLoadBalance } from "./balance";
+import { assessReplicationConsistency } from "./consistency";
+import { listRedisReplicationMembers } from "./members";
 import { createRedisReplicationProbes } from "./probes";
 import { judges } from "./recovery/conditions";
 import { replicationFailoverAction } from "./recovery/failover";
@@ -49,6 +51,7 @@ import { redisSessions } from "../server/activity/live-sessions";
 import { createStopScriptAction } from "../server/activity/stop-script";
 import { replicationCanary } from "./canary";
 import { describeRedisCli } from "../server/client-program";
+import { keyMetrics } from "../server/metrics";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",
@@ -75,7 +78,7 @@ export const redisReplicationEngine = defineEngine(
         "redis-replication/restart-server",
       ),
       discovery: replicationDiscovery,
-      keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+      keyMetrics,
       probes: createRedisReplicationProbes,
       snapshot: buildRedisReplicationSnapshot,
       remember: rememberMaster,

@@ -1,6 +1,13 @@
 import { declareTraits, type TraitDeclarations } from "../../api/traits";
+import { collectMetricTraits } from "../../shared/views/metric-table";
 import { redisServerTraits } from "../server/traits";
+import { replicationMetrics } from "./metrics";
 
 const own: TraitDeclarations = { "full-copies": ["redis-replication/title"] };
 
-export const traits = declareTraits("redis-replication", own, redisServerTraits);
+export const traits = declareTraits(
+  "redis-replication",
+  own,
+  redisServerTraits,
+  collectMetricTraits(replicationMetrics),
+);

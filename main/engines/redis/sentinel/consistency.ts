@@ -11,7 +11,7 @@ import { getLagTimeMetric, buildSlowLogTable } from "../server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../server/server";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { listStaleSentinelEntries, getMemberNameByAddress } from "./health/sentinels";
-import { getReplicaLagMetric } from "./members";
+import { getReplicaLagMetric } from "./metrics";
 import {
   getServerNameByAddress,
   listReplicas,

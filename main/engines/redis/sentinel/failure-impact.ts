@@ -3,7 +3,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { getMetricNumber } from "../../shared/views/metric-values";
 import { assessFailoverImpact } from "../../shared/safety/failover-impact";
 import { mayMissSuccessor } from "../../shared/safety/takeover";
-import { getReplicaLagMetric } from "./members";
+import { getReplicaLagMetric } from "./metrics";
 import {
   isQuorumUnknown,
   listReplicas,

@@ -46,6 +46,7 @@ import { redisSessions } from "../server/activity/live-sessions";
 import { createStopScriptAction } from "../server/activity/stop-script";
 import { sentinelCanary } from "./canary";
 import { describeRedisCli } from "../server/client-program";
+import { keyMetrics } from "../server/metrics";
 
 const messages = mergeWithSharedMessages(
   "redis-sentinel",
@@ -72,7 +73,7 @@ export const redisSentinelEngine = defineEngine(
         "redis-sentinel/restart-member",
       ),
       discovery: redisSentinelDiscovery,
-      keyMetrics: ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"],
+      keyMetrics,
       drawing: ({ sentinels }) => ({
         figures: ["redis-sentinel/figure.quorum"],
         parts: [{ title: "redis-sentinel/drawn.sentinels", members: sentinels.map(({ member }) => member), links: [] }],

@@ -1,29 +1,72 @@
 import type { ConsistencyDetailsTable } from "../../../../contract/model/consistency";
-import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
-import type { NamedMetric } from "../../../../contract/model/health";
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { ObservedMetric } from "../../../../contract/model/metric";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../remote/probe/parse/redis-info";
 import { buildDetailTable } from "../../shared/views/detail-table";
-import {
-  extractMetric,
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableMetric,
-  createNotApplicableValue,
-} from "../../shared/views/metric-values";
+import { extractMetric, createMissingMetric, notApplicable, type Selected } from "../../shared/views/metric-values";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
+import { createSource, type Metric, type MetricReader, type MetricTable } from "../../shared/views/metric-table";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 import { buildRoleMetric } from "../../shared/views/role-metric";
 import { countOwnCommands, measureOwnCommandRate } from "./canary/own-commands";
 
-/** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */
-export function buildRedisInfoMetric(
-  server: RedisServer,
-  unit: MetricUnit,
-  missingReason: Message,
-  pick: (info: RedisInfo) => string | number | boolean | null,
-): ObservedMetric {
-  return extractMetric(server.info, unit, (info) => pick(info) ?? missingReason);
+export const keyMetrics = ["figure.commandRate", "figure.lagBytes", "figure.usedMemory", "figure.clients"];
+
+export const fromInfo = createSource(({ info }: RedisServer) => info);
+
+/** The memory, cache and clients of a data server. */
+export const workloadMetrics = {
+  usedMemory: {
+    unit: "bytes",
+    traits: ["column", "memory", "in-bytes"],
+    read: fromInfo(({ memory }) => memory?.usedBytes),
+  },
+  memoryLimit: {
+    unit: "bytes",
+    traits: ["memory-limit"],
+    read: fromInfo(({ memory }) => (memory?.mostBytes === 0 ? notApplicable("probe/no-limit") : memory?.mostBytes)),
+  },
+  fragmentation: { unit: "count", traits: ["featured"], read: fromInfo(({ memory }) => memory?.fragmentation) },
+  keys: { unit: "count", traits: ["featured"], read: fromInfo(({ keyCount }) => keyCount) },
+  commandRate: {
+    unit: "per-second",
+    charted: true,
+    traits: ["throughput", "workload"],
+    read: fromInfo(selectCommandRate),
+  },
+  hitRatio: { unit: "ratio", traits: ["in-ratio", "featured"], read: fromInfo((_, server) => computeHitRatio(server)) },
+  evictionRate: { ...describeRate(({ statistics }) => statistics.evictedKeys), traits: ["featured"] },
+  clients: {
+    unit: "count",
+    notableRise: anomalyThresholds.connections,
+    traits: ["sessions"],
+    read: fromInfo(({ clients }) => clients.connected),
+  },
+  clientLimit: { unit: "count", traits: ["sessions-limit"], read: fromInfo(({ clients }) => clients.most) },
+  blockedClients: { unit: "count", traits: ["featured"], read: fromInfo(({ clients }) => clients.blocked) },
+  forkTime: { unit: "duration", read: fromInfo(getLastForkMs) },
+  fullCopies: { unit: "count", read: fromInfo(({ statistics }) => statistics.fullSyncs) },
+  unsavedChanges: { unit: "count", read: fromInfo(({ persistence }) => persistence?.changesSinceSave) },
+  lastSave: { unit: "instant", read: fromInfo(({ persistence }) => persistence?.lastSavedAt) },
+  version: { unit: "text", read: fromInfo(({ version }) => version) },
+  uptime: { unit: "duration", read: fromInfo(({ uptimeSeconds }) => uptimeSeconds * 1000) },
+} satisfies MetricTable<RedisServer>;
+
+/** All commands since the previous poll, by which the servers are compared. */
+export const countedCommands = describeRate(({ statistics }) => statistics.commands);
+
+/** Each engine finds a replica's master in its own way, and so supplies `readLagBytes`. */
+export function createLagMetrics<M extends RedisServer, S>(engine: RedisEngine, readLagBytes: MetricReader<M, S>) {
+  return {
+    lagBytes: { unit: "bytes", notableRise: anomalyThresholds.lagBytes, traits: ["in-bytes"], read: readLagBytes },
+    lagTime: {
+      unit: "duration",
+      notableRise: anomalyThresholds.lagMs,
+      // The time since the last contact grows while there are no writes, so it is no `lag-time`.
+      traits: ["lag", "lag-time-title"],
+      read: (server) => getLagTimeMetric(engine, server),
+    },
+  } satisfies MetricTable<M, S>;
 }
 
 /** Returns the role that a serving server reports, or its state (stopped, hung) if it is not serving. */
@@ -39,7 +82,7 @@ export function getRedisRoleMetric(engine: RedisEngine, server: RedisServer): Ob
 export function getLagTimeMetric(engine: RedisEngine, { info }: RedisServer): ObservedMetric {
   return extractMetric(info, "duration", ({ replication }) => {
     if (replication === null) return createMessage("probe/not-told");
-    if (replication.role === "master") return createNotApplicableValue(createMessage(`${engine}/is-a-master`));
+    if (replication.role === "master") return notApplicable(`${engine}/is-a-master`);
     if (!replication.isLinkUp)
       return replication.linkDownSeconds === null
         ? createMessage(`${engine}/link-never-up`)
@@ -60,7 +103,7 @@ export function getLagBytesMetric(
 ): ObservedMetric {
   return extractMetric(info, "bytes", ({ replication }) => {
     if (replication === null) return createMessage("probe/not-told");
-    if (replication.role === "master") return createNotApplicableValue(createMessage(`${engine}/is-a-master`));
+    if (replication.role === "master") return notApplicable(`${engine}/is-a-master`);
     const masterReplication = master === null ? null : getReplicationInfo(master);
     if (masterReplication === null) return createMessage(`${engine}/master-does-not-tell`);
     // A master that restarted counts from another offset, which says nothing about a replica that has not synchronized.
@@ -72,105 +115,22 @@ export function getLagBytesMetric(
   });
 }
 
-/** Returns a counter's increase per second since the previous reading. */
-export function buildRateMetric(
-  server: RedisServer,
-  unit: MetricUnit,
-  counter: (info: RedisInfo) => number,
-): ObservedMetric {
-  const { id, takenAt } = server.info.evidence;
-  const gain = getCounterIncrease(server, counter);
-  const seconds = server.before === null ? 0 : (takenAt - server.before.takenAt) / 1000;
-  if (gain !== null && seconds > 0) return createMetricWithValue(gain / seconds, unit, id);
-  return extractMetric(server.info, unit, () => createMessage("probe/needs-two-readings"));
+/** Describes a counter's increase per second since the previous reading. */
+function describeRate(counter: (info: RedisInfo) => number): Metric<RedisServer> {
+  const read = fromInfo((_, server) => {
+    const gain = getCounterIncrease(server, counter);
+    const seconds = server.before === null ? 0 : (server.info.evidence.takenAt - server.before.takenAt) / 1000;
+    return gain !== null && seconds > 0 ? gain / seconds : createMessage("probe/needs-two-readings");
+  });
+  return { unit: "per-second", read };
 }
 
 /** After CONFIG RESETSTAT, the server's own rate lacks samples, and can extrapolate one command to dozens a second. */
-function getReportedCommandRate(server: RedisServer): ObservedMetric {
+function selectCommandRate({ runId, statistics }: RedisInfo, server: RedisServer): Selected {
   const before = server.before?.info;
-  return extractMetric(server.info, "per-second", ({ runId, statistics }) => {
-    const isReset = before?.runId === runId && statistics.commands < before.statistics.commands;
-    if (isReset) return createMessage("probe/needs-two-readings");
-    return Math.max(0, statistics.commandsPerSecond - measureOwnCommandRate(server));
-  });
-}
-
-/** Builds the memory, cache and client metrics of a data server for the members table. */
-export function buildWorkloadMetrics(engine: string, server: RedisServer): readonly NamedMetric[] {
-  const undetermined = createMessage("probe/not-told");
-  const of = (name: string, metric: ObservedMetric): NamedMetric => ({
-    name: `${engine}/figure.${name}`,
-    figure: metric,
-  });
-  return [
-    of(
-      "usedMemory",
-      buildRedisInfoMetric(server, "bytes", undetermined, (info) => info.memory?.usedBytes ?? null),
-    ),
-    of(
-      "memoryLimit",
-      extractMetric(server.info, "bytes", ({ memory }) =>
-        memory === null
-          ? undetermined
-          : memory.mostBytes === 0
-            ? createNotApplicableValue(createMessage("probe/no-limit"))
-            : memory.mostBytes,
-      ),
-    ),
-    of(
-      "fragmentation",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.memory?.fragmentation ?? null),
-    ),
-    of(
-      "keys",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.keyCount),
-    ),
-    { ...of("commandRate", getReportedCommandRate(server)), charted: "per-second" },
-    of("hitRatio", getHitRatioMetric(server)),
-    of(
-      "evictionRate",
-      buildRateMetric(server, "per-second", (info) => info.statistics.evictedKeys),
-    ),
-    {
-      ...of(
-        "clients",
-        buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.connected),
-      ),
-      notableRise: anomalyThresholds.connections,
-    },
-    of(
-      "clientLimit",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.most),
-    ),
-    of(
-      "blockedClients",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.blocked),
-    ),
-    of(
-      "forkTime",
-      buildRedisInfoMetric(server, "duration", undetermined, (info) => getLastForkMs(info)),
-    ),
-    of(
-      "fullCopies",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.statistics.fullSyncs),
-    ),
-    of(
-      "unsavedChanges",
-      buildRedisInfoMetric(server, "count", undetermined, (info) => info.persistence?.changesSinceSave ?? null),
-    ),
-    of(
-      "lastSave",
-      buildRedisInfoMetric(server, "instant", undetermined, (info) => info.persistence?.lastSavedAt ?? null),
-    ),
-    of(
-      "version",
-      buildRedisInfoMetric(server, "text", undetermined, (info) => info.version),
-    ),
-    of(
-      "uptime",
-      buildRedisInfoMetric(server, "duration", undetermined, (info) => info.uptimeSeconds * 1000),
-    ),
-  ];
+  const isReset = before?.runId === runId && statistics.commands < before.statistics.commands;
+  if (isReset) return createMessage("probe/needs-two-readings");
+  return Math.max(0, statistics.commandsPerSecond - measureOwnCommandRate(server));
 }
 
 function getLastForkMs({ statistics }: RedisInfo): number | null {
@@ -180,19 +140,15 @@ function getLastForkMs({ statistics }: RedisInfo): number | null {
 /**
  * Computes the hit ratio since the previous reading, because the ratio since startup would hide the current behavior.
  */
-function getHitRatioMetric(server: RedisServer): ObservedMetric {
+function computeHitRatio(server: RedisServer): Selected {
   const allHits = getCounterIncrease(server, (info) => info.statistics.hits);
   const own = countOwnCommands(server);
   // The two counters are not read at the same instant, so one of the canary's reads may be in only one of them.
   const ownHits = own.SUBSTR + own.GETRANGE + Math.min(2, own.SUBSTR);
   const hits = allHits === null ? null : Math.max(0, allHits - ownHits);
   const misses = getCounterIncrease(server, (info) => info.statistics.misses);
-  const { id } = server.info.evidence;
-  if (hits === null || misses === null)
-    return extractMetric(server.info, "ratio", () => createMessage("probe/needs-two-readings"));
-  return hits + misses === 0
-    ? createNotApplicableMetric(createMessage("probe/nothing-read"), id)
-    : createMetricWithValue(hits / (hits + misses), "ratio", id);
+  if (hits === null || misses === null) return createMessage("probe/needs-two-readings");
+  return hits + misses === 0 ? notApplicable("probe/nothing-read") : hits / (hits + misses);
 }
 
 /** Builds a table of the latest SLOWLOG entries, with no argument but the pattern of a key. */

@@ -1,19 +1,12 @@
 import type { ConsistencyDetailsTable } from "../../../../contract/model/consistency";
 import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
-import type { Message } from "../../../../contract/i18n/message";
-import {
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableMetric,
-  type NotApplicable,
-  type MetricScalarValue,
-} from "./metric-values";
+import { toMetric, type Selected } from "./metric-values";
 
 /**
  * The content of one table cell: a plain value, the reason why there is no value, or a metric that carries its own
  * raw-response ID.
  */
-type Cell = MetricScalarValue | Message | NotApplicable | ObservedMetric;
+type Cell = NonNullable<Selected> | ObservedMetric;
 
 /** A column's heading, its unit and the function that computes its cells. */
 type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell];
@@ -51,8 +44,6 @@ export function buildDetailTable<T>({
   };
 }
 
-function toCellMetric(cellValue: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
-  if (typeof cellValue !== "object") return createMetricWithValue(cellValue, unit, from);
-  if ("state" in cellValue) return cellValue;
-  return "none" in cellValue ? createNotApplicableMetric(cellValue.none, from) : createMissingMetric(cellValue, from);
+function toCellMetric(cell: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
+  return typeof cell === "object" && "state" in cell ? cell : toMetric(cell, unit, from);
 }

@@ -1,5 +1,5 @@
 import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
-import type { Message } from "../../../../contract/i18n/message";
+import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
 
 export type MetricScalarValue = string | number | boolean;
@@ -11,25 +11,27 @@ export interface NotApplicable {
   readonly none: Message;
 }
 
-/**
- * Extracts a metric from a probe result by calling `pick`. If the probe failed, the metric is marked as missing, with
- * the failure as the reason. Instead of a value, `pick` can return a message that explains why there is none, or the
- * result of `createNotApplicableValue`.
- */
+/** A value, or why there is none. Null and undefined mean that the server did not report it. */
+export type Selected = MetricScalarValue | Message | NotApplicable | null | undefined;
+
+/** Selects a metric from a reading. If the reading failed, the metric is missing for the same reason. */
 export function extractMetric<T>(
   reading: Reading<T>,
   unit: MetricUnit,
-  pick: (value: T) => MetricScalarValue | Message | NotApplicable,
+  select: (value: T) => Selected,
 ): ObservedMetric {
-  const { id } = reading.evidence;
-  if (reading.kind !== "value") return createMissingMetric(reading.reason, id);
-  const picked = pick(reading.value);
-  if (typeof picked !== "object") return createMetricWithValue(picked, unit, id);
-  return "none" in picked ? { state: "none", reason: picked.none, evidence: id } : createMissingMetric(picked, id);
+  return toMetric(reading.kind === "value" ? select(reading.value) : reading.reason, unit, reading.evidence.id);
 }
 
-export function createNotApplicableValue(reason: Message): NotApplicable {
-  return { none: reason };
+export function toMetric(selected: Selected, unit: MetricUnit, evidence: EvidenceId): ObservedMetric {
+  if (selected == null) return createMissingMetric(createMessage("probe/not-told"), evidence);
+  if (typeof selected !== "object") return createMetricWithValue(selected, unit, evidence);
+  if ("none" in selected) return createNotApplicableMetric(selected.none, evidence);
+  return createMissingMetric(selected, evidence);
+}
+
+export function notApplicable(...reason: Parameters<typeof createMessage>): NotApplicable {
+  return { none: createMessage(...reason) };
 }
 
 export function createMetricWithValue(

@@ -2,6 +2,7 @@ import { computeImbalanceThresholds } from "../../../../contract/logic/balance-l
 import type { ClusterLoadDistribution, BalancePlan } from "../../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
+import { measure, type Metric } from "./metric-table";
 import {
   createMetricWithValue,
   createMissingMetric,
@@ -23,7 +24,7 @@ interface BalanceGoal {
  * displayed and never flagged as unbalanced.
  */
 export function computeDistributionAcrossMembers<M extends { readonly member: string }>(
-  measure: string,
+  title: string,
   unit: MetricUnit,
   members: readonly M[],
   getAmount: (member: M) => ObservedMetric,
@@ -42,7 +43,20 @@ export function computeDistributionAcrossMembers<M extends { readonly member: st
         : (ratio ?? 0) > tolerance || hasLightMember
           ? "skewed"
           : "balanced";
-  return { measure, unit, goal: tolerance === null ? "shown" : "better", tolerance, shares, skew, verdict, plan };
+  const goal = tolerance === null ? "shown" : "better";
+  return { measure: title, unit, goal, tolerance, shares, skew, verdict, plan };
+}
+
+/** Compares the members by one row of their table of metrics. */
+export function distributeMetric<M extends { readonly member: string }, S>(
+  title: string,
+  metric: Metric<M, S>,
+  members: readonly M[],
+  snapshot: S,
+  goal?: BalanceGoal,
+): ClusterLoadDistribution {
+  const getAmount = (member: M): ObservedMetric => measure(metric, member, snapshot);
+  return computeDistributionAcrossMembers(title, metric.unit, members, getAmount, goal);
 }
 
 /**

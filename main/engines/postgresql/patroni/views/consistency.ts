@@ -8,7 +8,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { buildDetailTable } from "../../../shared/views/detail-table";
 import { extractMetric } from "../../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../../shared/views/member-agreement";
-import { getLagMetric, getTimelineMetric, formatPatroniTagsAsMetric } from "./members";
+import { getLagMetric, getTimelineMetric, formatPatroniTagsAsMetric } from "./metrics";
 import {
   connectsAfterDelay,
   listRespondingMembers,

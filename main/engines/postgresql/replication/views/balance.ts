@@ -1,19 +1,12 @@
 import type { ClusterLoadDistribution } from "../../../../../contract/model/balance";
-import { computeDistributionAcrossMembers } from "../../../shared/views/shares";
-import { getSessionActivityMetric } from "./members";
+import { distributeMetric } from "../../../shared/views/shares";
+import { postgresqlMetrics } from "./metrics";
 import type { PostgresClusterSnapshot } from "../snapshot";
 
 /** Compares the servers' load. Every server holds all the data, and no spread of the load is wrong in itself. */
-export function computePostgresqlBalance({ servers }: PostgresClusterSnapshot): readonly ClusterLoadDistribution[] {
+export function computePostgresqlBalance(snapshot: PostgresClusterSnapshot): readonly ClusterLoadDistribution[] {
   return [
-    computeDistributionAcrossMembers("postgresql/balance.connections", "count", servers, (server) =>
-      getSessionActivityMetric(server, "count", (activity) => activity.connectionCount),
-    ),
-    computeDistributionAcrossMembers(
-      "postgresql/figure.transactions",
-      "per-second",
-      servers,
-      (server) => server.transactionRate,
-    ),
+    distributeMetric("postgresql/balance.connections", postgresqlMetrics.connections, snapshot.servers, snapshot),
+    distributeMetric("postgresql/figure.transactions", postgresqlMetrics.transactions, snapshot.servers, snapshot),
   ];
 }

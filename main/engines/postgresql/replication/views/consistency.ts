@@ -8,7 +8,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { buildDetailTable } from "../../../shared/views/detail-table";
 import { extractMetric, createMissingMetric } from "../../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../../shared/views/member-agreement";
-import { getLagBytesMetric, getLagTimeMetric } from "./members";
+import { getLagBytesMetric, getLagTimeMetric } from "./metrics";
 import type { ReplicationSlot } from "../../server/probes";
 import { forecastDiskFull, estimateMsUntilSlotInvalidated, detectUnboundedSlotGrowth } from "../../server/slots";
 import type { ServerState } from "../readings/probes";

@@ -4,7 +4,7 @@ import { getMetricNumber } from "../../../shared/views/metric-values";
 import { isFullSyncInProgress, buildLinkDownMessageParams, toAffectedMember } from "../../server/health";
 import { detectReplicaLag } from "../../server/replica-health";
 import { getReplicationInfo } from "../../server/server";
-import { getClusterReplicaLagMetric } from "../members";
+import { getClusterReplicaLagMetric } from "../metrics";
 import { hasNoFailoverFlag, isReplicaStateUnknown, getNodeName, getNodeNameById, findNodeById } from "../snapshot";
 import { formatSlotRanges } from "../topology";
 import { canAutoFailOver, isPromotableReplica } from "../safety";

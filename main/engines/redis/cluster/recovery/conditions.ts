@@ -7,7 +7,7 @@ import { buildRolesUnchangedConditions } from "../../../shared/process/member-pr
 import { createRedisServerChecks } from "../../server/steps";
 import { listReplicasWithStaleAck } from "../../server/replica-health";
 import { isShardMasterDown } from "../health/shards";
-import { getClusterReplicaLagMetric } from "../members";
+import { getClusterReplicaLagMetric } from "../metrics";
 import {
   listSlotOwningMasters,
   findSlotConflicts,

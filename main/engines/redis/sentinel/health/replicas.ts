@@ -4,7 +4,7 @@ import { getMetricNumber } from "../../../shared/views/metric-values";
 import { toAffectedMember } from "../../server/health";
 import { detectReplicaLag, detectReplicationLinkDown } from "../../server/replica-health";
 import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/server";
-import { getReplicaLagMetric } from "../members";
+import { getReplicaLagMetric } from "../metrics";
 import {
   findDataServerByAddress,
   isChainedReplica,

@@ -6,7 +6,7 @@ import { createRedisServerChecks } from "../../server/steps";
 import { formatAddress } from "../../server/address";
 import { listReplicasWithStaleAck } from "../../server/replica-health";
 import { checkReadingSucceeded } from "../../../shared/health/failed-readings";
-import { getReplicaLagMetric } from "../members";
+import { getReplicaLagMetric } from "../metrics";
 import {
   findDataServerByAddress,
   hasFailoverQuorum,
