@@ -29,6 +29,14 @@ export const faultToleranceSchema = z.object({
 });
 export type FaultTolerance = z.infer<typeof faultToleranceSchema>;
 
+/** Returns the tolerance that runs out first. An unknown one could be the first, unless another has already run out. */
+export function findLimitingTolerance(tolerances: readonly FaultTolerance[]): FaultTolerance | undefined {
+  const getRank = ({ tolerates }: FaultTolerance): number => tolerates ?? 0.5;
+  return tolerances
+    .filter(({ isAside }) => isAside !== true)
+    .toSorted((one, other) => getRank(one) - getRank(other))[0];
+}
+
 /** The predicted impact of one server stopping, given the cluster's current state. */
 export const failureImpactSchema = z.object({
   member: z.string(),

@@ -141,7 +141,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect((await console.read()).tolerances.map(({ has: there, tolerates }) => [there, tolerates])).toEqual([
       [3, 1],
       [2, 1],
-      [2, 1],
+      [6, 1],
     ]);
   });
 

@@ -161,13 +161,13 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(new Set(consistency.witnesses.map(({ verdict: said }) => said))).toEqual(new Set(["holds"]));
   });
 
-  it("live: redis-sentinel / E: one sentinel, two servers and the master's host may fail", async () => {
+  it("live: redis-sentinel / E: one sentinel, two servers and any one host may fail", async () => {
     expect(
       (await console.read()).tolerances.map(({ needs, has: there, tolerates }) => [needs, there, tolerates]),
     ).toEqual([
       [2, 3, 1],
       [1, 3, 2],
-      [1, 2, 1],
+      [2, 3, 1],
     ]);
   });
 

@@ -7,6 +7,7 @@ import type { Shard } from "./readings/layout";
 import { listMasterGroups } from "./safety";
 import { isServing } from "./shards";
 import { type SearchSnapshot, getLayoutEvidence, quorumAdapter } from "./snapshot";
+import { buildTolerance } from "../shared/prediction/tolerance";
 
 export function computeSearchTolerance(snapshot: SearchSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.nodes.map(({ view }) => view.evidence.id);
@@ -17,9 +18,9 @@ export function computeSearchTolerance(snapshot: SearchSnapshot): readonly Fault
 /** Counts the hosts that serve the weakest shard. Two nodes on one host can hold both copies of a shard. */
 function computeCopyTolerance(snapshot: SearchSnapshot): readonly FaultTolerance[] {
   const { layout, nodesById } = snapshot;
-  const base = { needs: 1, limitingDomain: null, evidence: [getLayoutEvidence(snapshot)] };
-  if (layout === null)
-    return [{ ...base, object: createMessage("elasticsearch/tolerance.copies"), has: null, tolerates: null }];
+  const object = createMessage("elasticsearch/tolerance.copies");
+  const evidence = [getLayoutEvidence(snapshot)];
+  if (layout === null) return [buildTolerance(object, { has: null, evidence })];
   const countHosts = (shard: Shard): number => {
     const serving = shard.copies.filter((one) => isServing(snapshot, one));
     const hosts = serving.map(({ nodeId }) => nodesById.get(nodeId ?? "")?.node ?? nodeId);
@@ -29,7 +30,5 @@ function computeCopyTolerance(snapshot: SearchSnapshot): readonly FaultTolerance
   const has = layout.shards
     .filter(({ copies }) => !copies.every(({ waiting }) => waiting?.reason === "INDEX_CREATED"))
     .reduce((fewest, shard) => Math.min(fewest, countHosts(shard)), Infinity);
-  return has === Infinity
-    ? []
-    : [{ ...base, object: createMessage("elasticsearch/tolerance.copies"), has, tolerates: has - 1 }];
+  return has === Infinity ? [] : [buildTolerance(object, { has, evidence })];
 }

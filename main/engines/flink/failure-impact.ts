@@ -5,6 +5,7 @@ import { computeCheckpointAgeMs, listActiveJobsWithMemory } from "./jobs";
 import type { FlinkSnapshot, TaskManager } from "./model";
 import { listWorkingTaskManagers } from "./tolerance";
 import { listReadyStandbys } from "./safety/candidates";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 
 export function assessFlinkFailureImpact(
   snapshot: FlinkSnapshot,
@@ -32,26 +33,23 @@ function assessJobManagerLoss(
   failed: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const { jobManagers, configuration, highAvailability } = snapshot;
-  const heirs = listReadyStandbys(snapshot).filter((member) => !failed.has(member));
-  const mayMissHeir = listMembersInUnknownState(jobManagers).length > 0;
-  return jobManagers.flatMap(({ member, memberState }): readonly FailureImpact[] => {
-    if (memberState.kind === "standby") {
-      if (heirs.some((heir) => heir !== member))
-        return [{ member, level: "ok", outcome: createMessage("flink/gone.others") }];
-      return mayMissHeir
-        ? []
-        : [{ member, level: "ok", outcome: createMessage("flink/gone.no-successor", { leader }) }];
-    }
-    if (member !== leader) return [];
-    if (heirs.length === 0) {
-      const outcome = createMessage(highAvailability === "none" ? "flink/gone.jobs-lost" : "flink/gone.nobody");
-      return mayMissHeir ? [] : [{ member, level: "critical", outcome }];
-    }
-    const wait =
-      configuration === null ? [] : [createMessage("flink/gone.after", { waitedMs: configuration.sessionTimeoutMs })];
-    const outcome = createMessage("flink/gone.standby", { heirs: heirs.join(", ") });
-    return [{ member, level: "ok", outcome, notes: [...wait, ...describeRepeatedWork(snapshot)] }];
-  });
+  // On YARN, the leader is a member that only reads the JobManager.
+  if (!jobManagers.some(({ member }) => member === leader)) return [];
+  const candidates = listReadyStandbys(snapshot).filter((member) => !failed.has(member));
+  const copies = jobManagers.filter(({ memberState }) => memberState.kind === "standby").map(({ member }) => member);
+  const mayMiss = listMembersInUnknownState(jobManagers).length > 0;
+  const wait =
+    configuration === null ? [] : [createMessage("flink/gone.after", { waitedMs: configuration.sessionTimeoutMs })];
+  const outcome = createMessage("flink/gone.standby", { heirs: candidates.join(", ") });
+  const notes = [...wait, ...describeRepeatedWork(snapshot)];
+  const impacts = assessFailoverImpact(
+    "flink",
+    { leader, copies, candidates, mayMiss },
+    { level: "ok", outcome, notes },
+  );
+  if (highAvailability !== "none") return impacts;
+  const jobsLost = createMessage("flink/gone.jobs-lost");
+  return impacts.map((one) => (one.level === "critical" ? { ...one, outcome: jobsLost } : one));
 }
 
 /** The tasks of a lost TaskManager restart only if the others have enough slots for everything that runs now. */

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { listMembersInUnknownState } from "../shared/process/member-process";
-import { countSpareServers } from "../shared/views/spare-capacity";
 import type { FlinkSnapshot, TaskManager, TaskManagerRegistration } from "./model";
 import { listRegistrations } from "./snapshot";
 import { listReadyStandbys } from "./safety/candidates";
+import { buildCapacityTolerance, buildTolerance, countPossibleLeaders } from "../shared/prediction/tolerance";
 
 /** With high availability and no value of its own, Flink asks YARN for two attempts. */
 const defaultYarnAttempts = 2;
@@ -31,39 +31,22 @@ export function listWorkingTaskManagers(snapshot: FlinkSnapshot): readonly TaskM
 
 function assessJobManagers(snapshot: FlinkSnapshot): FaultTolerance {
   const { jobManagers, leadership } = snapshot;
-  const isUnknown =
-    leadership.kind === "unknown" ||
-    leadership.kind === "unmonitored" ||
-    listMembersInUnknownState(jobManagers).length > 0;
-  const has = leadership.kind === "known" ? 1 + listReadyStandbys(snapshot).length : 0;
-  return {
-    object: createMessage("flink/tolerance.jobManagers"),
-    needs: 1,
-    has: isUnknown ? null : has,
-    tolerates: isUnknown ? null : has - 1,
-    limitingDomain: null,
-    evidence: jobManagers.map(({ answer }) => answer.evidence.id),
-  };
+  const hasUnread = listMembersInUnknownState(jobManagers).length > 0;
+  const has = countPossibleLeaders({
+    leaderCount: leadership.kind === "known" ? 1 : 0,
+    mayMissLeader: leadership.kind !== "none" || hasUnread,
+    successorCount: listReadyStandbys(snapshot).length,
+    mayMissSuccessor: hasUnread,
+  });
+  const evidence = jobManagers.map(({ answer }) => answer.evidence.id);
+  return buildTolerance(createMessage("flink/tolerance.jobManagers"), { has, evidence });
 }
 
 function assessTaskManagers(snapshot: FlinkSnapshot): FaultTolerance {
-  const { slots, taskManagers } = snapshot;
+  const { slots, taskManagers, reportEvidence } = snapshot;
   const working = listMembersInUnknownState(taskManagers).length > 0 ? null : listWorkingTaskManagers(snapshot);
-  const spare =
-    working === null || slots === null
-      ? null
-      : countSpareServers(
-          working.map((one) => one.slots),
-          slots.total - slots.free,
-        );
-  return {
-    object: createMessage("flink/tolerance.taskManagers"),
-    needs: working === null || spare === null ? 1 : working.length - spare,
-    has: working?.length ?? null,
-    tolerates: spare,
-    limitingDomain: null,
-    evidence: [snapshot.reportEvidence],
-  };
+  const usage = working && slots && { capacities: working.map((one) => one.slots), used: slots.total - slots.free };
+  return buildCapacityTolerance(createMessage("flink/tolerance.taskManagers"), usage, [reportEvidence]);
 }
 
 /** Without high availability, a second attempt would start without the jobs' state, so it does not count. */
@@ -72,12 +55,5 @@ function assessAttempts({ configuration, leadership, reportEvidence }: FlinkSnap
     configuration &&
     (configuration.highAvailability === "none" ? 1 : (configuration.yarnAttempts ?? defaultYarnAttempts));
   const has = leadership.kind === "none" ? 0 : attempts;
-  return {
-    object: createMessage("flink/tolerance.attempts"),
-    needs: 1,
-    has,
-    tolerates: has === null ? null : has - 1,
-    limitingDomain: null,
-    evidence: [reportEvidence],
-  };
+  return buildTolerance(createMessage("flink/tolerance.attempts"), { has, evidence: [reportEvidence] });
 }

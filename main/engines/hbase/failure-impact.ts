@@ -1,10 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { isMemberStateUnknown } from "../shared/process/member-process";
-import { assessFailoverImpact } from "../shared/safety/failover-impact";
-import { listSuccessors, mayMissSuccessor } from "../shared/safety/takeover";
 import { getMasterGroup } from "./safety";
 import { listReceivers, type HbaseSnapshot } from "./snapshot";
+import { assessMasterLosses } from "../shared/prediction/masters";
+import { mayMissRegionServer } from "./tolerance";
 
 export function assessHbaseFailureImpact(
   snapshot: HbaseSnapshot,
@@ -12,20 +11,14 @@ export function assessHbaseFailureImpact(
 ): readonly FailureImpact[] {
   const { leader, masters } = snapshot;
   if (leader === null) return [];
-  const group = getMasterGroup(snapshot);
-  const ofMasters = assessFailoverImpact("hbase", {
-    leader: leader.member,
-    copies: masters.filter(({ memberState }) => memberState.kind === "standby").map(({ member }) => member),
-    candidates: listSuccessors(group).filter((member) => !ended.has(member)),
-    mayMiss: mayMissSuccessor(group),
-    waitedMs: leader.memberConfig.settings.sessionTimeoutMs,
-  });
+  const waitedMs = leader.memberConfig.settings.sessionTimeoutMs;
+  const ofMasters = assessMasterLosses("hbase", masters, getMasterGroup(snapshot), { ended, waitedMs });
   return [...ofMasters, ...assessServerLosses(snapshot, ended)];
 }
 
 function assessServerLosses(snapshot: HbaseSnapshot, ended: ReadonlySet<string>): readonly FailureImpact[] {
   const receivers = listReceivers(snapshot).filter(({ member }) => !ended.has(member));
-  const mayMiss = snapshot.servers.some((one) => one.liveName !== null && isMemberStateUnknown(one.memberState));
+  const mayMiss = mayMissRegionServer(snapshot);
   return snapshot.servers
     .filter(({ isServing }) => isServing)
     .flatMap(({ member, memberConfig }): readonly FailureImpact[] => {

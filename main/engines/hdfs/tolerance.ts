@@ -4,7 +4,7 @@ import { listMembersInUnknownState } from "../shared/process/member-process";
 import { getOfflineDataNodes, listServingDataNodes } from "./offline-data-nodes";
 import type { NameNodeStatus } from "./readings/name-node";
 import {
-  findActiveNameNode,
+  listActiveNameNodes,
   getActiveNameNodeStatus,
   getJournalQuorumSize,
   listInSyncJournalNodes,
@@ -20,6 +20,8 @@ import { listUnfenceableNameNodes } from "./takeover";
 import { listSuccessors, mayMissSuccessor } from "../shared/safety/takeover";
 import { getNameNodeGroup } from "./safety/candidates";
 import { isLoopback } from "../shared/network/loopback";
+import { buildTolerance, countPossibleLeaders } from "../shared/prediction/tolerance";
+import { listUnmonitoredNameNodes } from "./unmonitored";
 
 /** Computes how many more daemons can fail before HDFS becomes unavailable, stops accepting writes or loses data. */
 export function assessHdfsFaultTolerance(snapshot: HdfsSnapshot): readonly FaultTolerance[] {
@@ -31,11 +33,16 @@ export function assessHdfsFaultTolerance(snapshot: HdfsSnapshot): readonly Fault
 }
 
 function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
-  const evidence = snapshot.nameNodes.flatMap(({ answer, fencing }) => [answer.evidence.id, fencing.evidence.id]);
-  const active = findActiveNameNode(snapshot);
-  const has =
-    active === null ? 0 : 1 + snapshot.nameNodes.filter((one) => canTakeOverAutomatically(snapshot, one)).length;
-  return buildTolerance("hdfs/tolerance.nameNodes", 1, isFailoverReadinessUnknown(snapshot) ? null : has, evidence);
+  const { nameNodes } = snapshot;
+  const has = countPossibleLeaders({
+    leaderCount: listActiveNameNodes(snapshot).length,
+    mayMissLeader:
+      listMembersInUnknownState(nameNodes).length > 0 || listUnmonitoredNameNodes(snapshot, true).length > 0,
+    successorCount: nameNodes.filter((one) => canTakeOverAutomatically(snapshot, one)).length,
+    mayMissSuccessor: isFailoverReadinessUnknown(snapshot),
+  });
+  const evidence = nameNodes.flatMap(({ answer, fencing }) => [answer.evidence.id, fencing.evidence.id]);
+  return buildTolerance(createMessage("hdfs/tolerance.nameNodes"), { has, evidence });
 }
 
 /**
@@ -111,7 +118,11 @@ function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const isFailingOver = respondingCount >= needs && written !== null && written >= needs;
   const isUncertain = has < needs && (isFailingOver || listMembersInUnknownState(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
-  return buildTolerance("hdfs/tolerance.journalNodes", needs, isUncertain ? null : has, evidence);
+  return buildTolerance(createMessage("hdfs/tolerance.journalNodes"), {
+    needs,
+    has: isUncertain ? null : has,
+    evidence,
+  });
 }
 
 function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
@@ -128,9 +139,8 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   // block has no live replica while the NameNode reports no missing blocks.
   const isUncertain =
     view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
-  return buildTolerance("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
-    replication: getDefaultReplication(snapshot),
-  });
+  const object = createMessage("hdfs/tolerance.replicas", { replication: getDefaultReplication(snapshot) });
+  return buildTolerance(object, { has: isUncertain ? null : has, evidence });
 }
 
 /**
@@ -154,21 +164,4 @@ export function estimateLowestBlockReplicaCount(snapshot: HdfsSnapshot, view: Na
     0,
     Math.min(counted - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
   );
-}
-
-function buildTolerance(
-  code: "hdfs/tolerance.nameNodes" | "hdfs/tolerance.journalNodes" | "hdfs/tolerance.replicas",
-  needs: number,
-  has: number | null,
-  evidence: FaultTolerance["evidence"],
-  params: Readonly<Record<string, number>> = {},
-): FaultTolerance {
-  return {
-    object: createMessage(code, params),
-    needs,
-    has,
-    tolerates: has === null ? null : has - needs,
-    limitingDomain: null,
-    evidence,
-  };
 }

@@ -3,23 +3,16 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import { splitCommaList } from "../shared/hadoop/configuration";
 import { isAddressOf, isServing, isUnread, listOfKind, type Daemon, type HiveSnapshot } from "./snapshot";
+import { buildTolerance, countInterchangeable } from "../shared/prediction/tolerance";
 
 export function assessHiveTolerance(snapshot: HiveSnapshot): readonly FaultTolerance[] {
   return (["metastore", "hiveserver2"] as const).flatMap((kind): readonly FaultTolerance[] => {
     const all = listOfKind(snapshot, kind);
     if (all.length === 0) return [];
-    const has = all.some(isUnread) ? null : all.filter((one) => isServing(one) && isUsed(snapshot, one)).length;
+    const servingCount = all.filter((one) => isServing(one) && isUsed(snapshot, one)).length;
+    const has = countInterchangeable(servingCount, all.some(isUnread));
     const evidence = all.map(({ answer }) => answer.evidence.id);
-    return [
-      {
-        object: createMessage(`hive/tolerance.${kind}`),
-        needs: 1,
-        has,
-        tolerates: has === null ? null : has - 1,
-        limitingDomain: null,
-        evidence,
-      },
-    ];
+    return [buildTolerance(createMessage(`hive/tolerance.${kind}`), { has, evidence })];
   });
 }
 

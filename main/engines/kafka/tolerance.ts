@@ -5,6 +5,7 @@ import { listLiveInSyncReplicas } from "./partitions";
 import { kafkaQuorumAdapter, listQuorumResponseIds } from "./quorum";
 import type { RackDistribution } from "./placement/racks";
 import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
+import { buildTolerance } from "../shared/prediction/tolerance";
 
 /**
  * Computes how many more servers can fail before the controllers lose their majority, and before a partition rejects
@@ -25,14 +26,11 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
     ...(usesZooKeeper(snapshot)
       ? []
       : computeQuorumTolerance("kafka", kafkaQuorumAdapter, snapshot, listQuorumResponseIds(snapshot))),
-    {
-      object: createMessage("kafka/tolerance.writes"),
+    buildTolerance(createMessage("kafka/tolerance.writes"), {
       needs: weakest?.least ?? 0,
       has: weakest?.has ?? null,
-      tolerates: weakest === undefined ? null : weakest.has - weakest.least,
-      limitingDomain: null,
       evidence,
-    },
+    }),
     ...(racks === null ? [] : [buildRackTolerance(racks, evidence)]),
   ];
 }
@@ -46,13 +44,5 @@ function buildRackTolerance(
   evidence: FaultTolerance["evidence"],
 ): FaultTolerance {
   const [needs, has] = tolerates === null ? [0, null] : [count - tolerates, count];
-  return {
-    object: createMessage("kafka/tolerance.racks"),
-    needs,
-    has,
-    tolerates,
-    limitingDomain: null,
-    evidence,
-    isAside: true,
-  };
+  return buildTolerance(createMessage("kafka/tolerance.racks"), { needs, has, evidence, isAside: true });
 }

@@ -7,6 +7,7 @@ import { getSemiSync } from "./health/writes";
 import { findSolePrimary, isDown, listPrimaries, type MysqlServer, type MysqlSnapshot, findServer } from "./snapshot";
 import { listSuccessorServers } from "./safety/facts";
 import { listActiveMasters, listWritablePair, simulateStandby, sortIdleFirst } from "./pair";
+import { buildTolerance, countLeaderHosts, countPossibleLeaders } from "../shared/prediction/tolerance";
 
 /** A semi-synchronous timeout of this length means that commits are meant to wait for good. */
 export const endlessTimeoutMs = 600_000;
@@ -72,33 +73,32 @@ export function computeMysqlTolerance(snapshot: MysqlSnapshot): readonly FaultTo
   const [idle] = sortIdleFirst(snapshot, listWritablePair(snapshot));
   if (idle !== undefined && listActiveMasters(snapshot).length === 1)
     return computeMysqlTolerance(simulateStandby(snapshot, idle));
+  const primaries = listPrimaries(snapshot);
   const primary = findSolePrimary(snapshot);
-  const isLost = listPrimaries(snapshot).length === 0 && listMembersInUnknownState(snapshot.servers).length === 0;
-  const copies = primary === null ? (isLost ? [] : null) : [primary, ...listSuccessorServers(snapshot)];
-  const describe = (object: FaultTolerance["object"], has: number | null): FaultTolerance => ({
-    object,
-    needs: 1,
-    has,
-    tolerates: has === null ? null : has - 1,
-    limitingDomain: primary?.node ?? null,
-    evidence,
+  const copies = primary === null ? [] : [primary, ...listSuccessorServers(snapshot)];
+  const possiblePrimaryCount = countPossibleLeaders({
+    leaderCount: primaries.length,
+    mayMissLeader: listMembersInUnknownState(snapshot.servers).length > 0,
+    successorCount: copies.length - 1,
+    mayMissSuccessor: false,
   });
+  // Masters that replicate from each other are no split brain, but it is not known which of them clients need.
+  const isWritableRing = primaries.length > 1 && primaries.every(({ isInRing }) => isInRing);
+  const serverCount = isWritableRing ? null : possiblePrimaryCount;
+  const common = { limitingDomain: primary?.node, evidence };
   const service = [
-    describe(createMessage("mysql/tolerance.service"), copies?.length ?? null),
-    describe(createMessage("mysql/tolerance.hosts"), copies && new Set(copies.map(({ node }) => node)).size),
+    buildTolerance(createMessage("mysql/tolerance.service"), { ...common, has: serverCount }),
+    buildTolerance(createMessage("mysql/tolerance.hosts"), { ...common, has: countLeaderHosts(serverCount, copies) }),
   ];
   const semiSync = primary && getSemiSync(primary);
   if (primary === null || semiSync === null) return service;
   const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
-  const commits: FaultTolerance = {
-    object: createMessage("mysql/tolerance.commits"),
+  const commits = buildTolerance(createMessage("mysql/tolerance.commits"), {
     needs,
     has,
-    tolerates: has - needs,
-    limitingDomain: null,
     evidence: [primary.status.evidence.id],
     // With a short timeout, commits go on without the replicas.
-    ...((timeoutMs < endlessTimeoutMs || !semiSync.waitsWithoutReplicas) && { isAside: true }),
-  };
+    isAside: timeoutMs < endlessTimeoutMs || !semiSync.waitsWithoutReplicas,
+  });
   return [...service, commits];
 }

@@ -1,32 +1,19 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { assessFailoverImpact } from "../shared/safety/failover-impact";
-import {
-  findActiveResourceManager,
-  listKnownNodeManagers,
-  findNodeManagerMember,
-  isNodeManagerServing,
-  type YarnSnapshot,
-} from "./snapshot";
-import { getResourceManagerGroup, listReadyStandbys } from "./safety/candidates";
-import { mayMissSuccessor } from "../shared/safety/takeover";
+import { listKnownNodeManagers, findNodeManagerMember, isNodeManagerServing, type YarnSnapshot } from "./snapshot";
+import { getResourceManagerGroup } from "./safety/candidates";
 import type { NodeManagerReport } from "./resource-manager";
+import { assessMasterLosses } from "../shared/prediction/masters";
 
 export function assessYarnFailureImpact(
   snapshot: YarnSnapshot,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  const active = findActiveResourceManager(snapshot);
-  if (active === null) return [];
-  const resourceManagerImpacts = assessFailoverImpact("yarn", {
-    leader: active.member,
-    copies: snapshot.resourceManagers
-      .filter(({ memberState }) => memberState.kind === "standby")
-      .map(({ member }) => member),
-    candidates: listReadyStandbys(snapshot).filter((member) => !failedMembers.has(member)),
-    mayMiss: mayMissSuccessor(getResourceManagerGroup(snapshot)),
-  });
-  return [...resourceManagerImpacts, ...assessNodeManagerLoss(snapshot, failedMembers)];
+  const group = getResourceManagerGroup(snapshot);
+  return [
+    ...assessMasterLosses("yarn", snapshot.resourceManagers, group, { ended: failedMembers }),
+    ...assessNodeManagerLoss(snapshot, failedMembers),
+  ];
 }
 
 /**

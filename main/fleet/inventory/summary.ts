@@ -9,7 +9,7 @@ import {
 import type { Cluster } from "../../../contract/model/inventory";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import type { Mute } from "../../../contract/model/mutes";
-import { listSinglePointsOfFailure } from "../../../contract/model/tolerance";
+import { findLimitingTolerance, listSinglePointsOfFailure } from "../../../contract/model/tolerance";
 import { getStatusAtLastPoll } from "../../../contract/logic/verdicts";
 import { hasTrait, hasRoleTrait, listEngineTabs } from "../../../contract/logic/traits";
 import { hostMetricNames } from "../../../contract/model/host-codes";
@@ -47,8 +47,7 @@ export function buildClusterSummary(
 ): ClusterSummary {
   const findings = assessment?.findings ?? [];
   const [worst = null, ...others] = listRootCauseFindings(findings);
-  const counted = assessment?.tolerances.filter(({ isAside }) => isAside !== true) ?? [];
-  const known = counted.map(({ tolerates }) => tolerates);
+  const tolerates = findLimitingTolerance(assessment?.tolerances ?? [])?.tolerates ?? null;
   const action = worst === null ? undefined : listSuggestedActions(worst, findings, assessment?.recoveries ?? [])[0];
   return {
     clusterId: cluster.clusterId,
@@ -88,8 +87,7 @@ export function buildClusterSummary(
       action === undefined || action.target === null || action.objections.length > 0
         ? null
         : { action: action.action, target: action.target },
-    tolerates:
-      known.length === 0 || known.includes(null) ? null : Math.max(0, Math.min(...known.map((one) => one ?? 0))),
+    tolerates: tolerates === null ? null : Math.max(0, tolerates),
     withoutSuccessor: listSinglePointsOfFailure(assessment?.ifGone ?? []).slice(0, maxOtherFindings),
     takenAt: assessment?.takenAt ?? null,
     ...(assessment?.pollDelayMs !== undefined && { pollDelayMs: assessment.pollDelayMs }),

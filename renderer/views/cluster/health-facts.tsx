@@ -13,7 +13,7 @@ import type { LastBackup } from "../../../contract/model/backups";
 import type { CanaryStatus } from "../../../contract/model/client-check";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { Leadership } from "../../../contract/model/topology";
-import type { FaultTolerance } from "../../../contract/model/tolerance";
+import { findLimitingTolerance, type FaultTolerance } from "../../../contract/model/tolerance";
 import { TimeAgo, useElapsedTimeText } from "../../components/time";
 import { useTranslator, type Translator } from "../../i18n/translator";
 import { useHistoricalViewTime } from "../../state/clock";
@@ -21,7 +21,7 @@ import type { ClusterPage } from "../../state/route";
 import { navigate } from "../../state/store";
 import { useEventHistory } from "../../state/use-event-history";
 import { useStableValue } from "../../state/use-stable-value";
-import { findLeadStart, findLimitingTolerance } from "./health-facts-model";
+import { findLeadStart } from "./health-facts-model";
 import { findPlannedStop } from "../../../contract/logic/platform";
 
 const leaderHistoryMs = 7 * 86_400_000;

@@ -10,7 +10,7 @@ import { buildClusterSummary } from "../../../main/fleet/inventory/summary";
 import { buildTrends } from "../../../renderer/charts/trend-model";
 import { getServerOutage, layOutTopology, listTreeMembers } from "../../../renderer/components/topology/topology-model";
 import { findClusterTab, listClusterPages, listClusterTabs } from "../../../renderer/state/route";
-import { findLimitingTolerance } from "../../../renderer/views/cluster/health-facts-model";
+import { findLimitingTolerance } from "../../../contract/model/tolerance";
 import {
   chooseDefaultServer,
   listServerActions,

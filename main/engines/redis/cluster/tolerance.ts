@@ -1,7 +1,22 @@
-import type { FaultTolerance } from "../../../../contract/model/tolerance";
+import { findLimitingTolerance, type FaultTolerance } from "../../../../contract/model/tolerance";
 import { createMessage } from "../../../../contract/i18n/message";
-import { isClusterLayoutUnreliable, getNodeName, findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import {
+  isClusterLayoutUnreliable,
+  isReplicaStateUnknown,
+  getNodeName,
+  findNodeById,
+  type ClusterSnapshot,
+  type Shard,
+} from "./snapshot";
 import { countsAsRedundancy } from "./safety";
+import { buildTolerance, countInterchangeable } from "../../shared/prediction/tolerance";
+import { countToleratedHostFailures, type FailoverHosts } from "../server/host-tolerance";
+import { countToleratedFailures } from "../server/takeover/shortfalls";
+import type { ClusterNodesEntry } from "./topology";
+import { computeTolerableHostFailures } from "../../shared/quorum/quorum";
+
+type Election = Pick<FailoverHosts, "voters" | "votesNeeded">;
+type Evidence = FaultTolerance["evidence"];
 
 /**
  * Computes how many more failures the cluster can tolerate, as three results: how many voting masters can fail, how
@@ -10,96 +25,71 @@ import { countsAsRedundancy } from "./safety";
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;
   if (leading === null || shards.length === 0 || isClusterLayoutUnreliable(snapshot))
-    return [
-      createUnknownTolerance("votes", 0),
-      createUnknownTolerance("replicas", 1),
-      createUnknownTolerance("hosts", 1),
-    ];
+    return (["votes", "replicas", "hosts"] as const).map((name) =>
+      buildTolerance(createMessage(`redis-cluster/tolerance.${name}`), { has: null, evidence: [] }),
+    );
   const evidence = [leading.node.nodes.evidence.id, ...snapshot.nodes.map((node) => node.info.evidence.id)];
-  const majority = Math.floor(shards.length / 2) + 1;
-  const voting = shards.filter(({ master }) => master.failure === "none");
-  const weakest = [...shards].sort(
-    (one, other) => countShardCopies(snapshot, one) - countShardCopies(snapshot, other),
-  )[0];
-  const leastCopies = weakest === undefined ? 0 : countShardCopies(snapshot, weakest);
-  const fatal = findCriticalHost(snapshot, majority, voting);
-  return [
-    {
-      object: createMessage("redis-cluster/tolerance.votes"),
-      needs: majority,
-      has: voting.length,
-      tolerates: voting.length - majority,
-      limitingDomain: findHostWithMostVotes(snapshot, voting),
-      evidence,
-    },
-    {
-      object: createMessage("redis-cluster/tolerance.replicas"),
-      needs: 1,
-      has: leastCopies,
-      tolerates: leastCopies - 1,
-      limitingDomain: weakest === undefined ? null : getNodeName(snapshot, weakest.master),
-      evidence,
-    },
-    {
-      object: createMessage("redis-cluster/tolerance.hosts"),
-      needs: 1,
-      has: fatal === null ? 2 : 1,
-      tolerates: fatal === null ? 1 : 0,
-      limitingDomain: fatal,
-      evidence,
-    },
-  ];
+  const election: Election = {
+    voters: shards.filter(({ master }) => master.failure === "none").map(({ master }) => getHost(snapshot, master)),
+    votesNeeded: Math.floor(shards.length / 2) + 1,
+  };
+  const votes = buildTolerance(createMessage("redis-cluster/tolerance.votes"), {
+    needs: election.votesNeeded,
+    has: election.voters.length,
+    limitingDomain: computeTolerableHostFailures(election.voters, election.votesNeeded).greatest,
+    evidence,
+  });
+  const copies = shards.map((shard) => assessShardCopies(snapshot, shard, evidence));
+  const hosts = shards.map((shard) => assessShardHosts(snapshot, shard, election, evidence));
+  return [votes, ...[copies, hosts].flatMap((all) => findLimitingTolerance(all) ?? [])];
 }
 
-function createUnknownTolerance(name: "votes" | "replicas" | "hosts", needs: number): FaultTolerance {
-  return {
-    object: createMessage(`redis-cluster/tolerance.${name}`),
-    needs,
-    has: null,
-    tolerates: null,
-    limitingDomain: null,
-    evidence: [],
-  };
+function assessShardCopies(snapshot: ClusterSnapshot, shard: Shard, evidence: Evidence): FaultTolerance {
+  return buildTolerance(createMessage("redis-cluster/tolerance.replicas"), {
+    has: countShardCopies(snapshot, shard),
+    maxSpare: countSpareReplicas(snapshot, shard),
+    limitingDomain: getNodeName(snapshot, shard.master),
+    evidence,
+  });
+}
+
+function assessShardHosts(
+  snapshot: ClusterSnapshot,
+  shard: Shard,
+  election: Election,
+  evidence: Evidence,
+): FaultTolerance {
+  const master = getHost(snapshot, shard.master);
+  const successors = listSuccessors(snapshot, shard).map((one) => getHost(snapshot, one));
+  const spare = countToleratedHostFailures({ master, successors, ...election });
+  const serving = snapshot.nodes.filter(({ memberState }) => memberState.kind === "serving").map(({ node }) => node);
+  const hostCount = new Set([...serving, master, ...successors, ...election.voters]).size;
+  return buildTolerance(createMessage("redis-cluster/tolerance.hosts"), {
+    has: countShardCopies(snapshot, shard) === null ? null : hostCount,
+    maxSpare: Math.min(spare, countSpareReplicas(snapshot, shard)),
+    limitingDomain: spare === 0 ? master : undefined,
+    evidence,
+  });
+}
+
+function listSuccessors(snapshot: ClusterSnapshot, { replicas }: Shard): readonly ClusterNodesEntry[] {
+  return replicas.filter((one) => countsAsRedundancy(snapshot, one));
 }
 
 /** Counts the members that could serve a shard: its master and the replicas eligible for failover. */
-function countShardCopies(snapshot: ClusterSnapshot, { master, replicas }: Shard): number {
-  return Number(master.failure === "none") + replicas.filter((one) => countsAsRedundancy(snapshot, one)).length;
+function countShardCopies(snapshot: ClusterSnapshot, shard: Shard): number | null {
+  const confirmedCount = Number(shard.master.failure === "none") + listSuccessors(snapshot, shard).length;
+  const mayMiss = shard.replicas.some((one) => isReplicaStateUnknown(snapshot, one));
+  return countInterchangeable(confirmedCount, mayMiss);
 }
 
-function getNodeHost(snapshot: ClusterSnapshot, id: string): string | null {
-  return findNodeById(snapshot, id)?.node ?? null;
+function countSpareReplicas(snapshot: ClusterSnapshot, shard: Shard): number {
+  const successors = listSuccessors(snapshot, shard).flatMap(({ id }) => findNodeById(snapshot, id) ?? []);
+  const replicaCount = shard.replicas.filter(({ failure }) => failure === "none").length;
+  return countToleratedFailures(findNodeById(snapshot, shard.master.id), successors, replicaCount);
 }
 
-/** Returns the host that runs the most voting masters. */
-function findHostWithMostVotes(snapshot: ClusterSnapshot, voting: readonly Shard[]): string | null {
-  const counts = new Map<string, number>();
-  for (const { master } of voting) {
-    const host = getNodeHost(snapshot, master.id);
-    if (host !== null) counts.set(host, (counts.get(host) ?? 0) + 1);
-  }
-  return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
-}
-
-/**
- * Returns a host whose failure would leave the masters without a majority or destroy every copy of a shard. Returns
- * null if there is none.
- */
-function findCriticalHost(snapshot: ClusterSnapshot, majority: number, voting: readonly Shard[]): string | null {
-  const hosts = [...new Set(snapshot.nodes.map(({ node }) => node))].sort();
-  return (
-    hosts.find((host) => {
-      const left = voting.filter(({ master }) => getNodeHost(snapshot, master.id) !== host).length;
-      // True if a voting master runs on this host. Replacing that master would need votes from a majority of all
-      // masters.
-      const holdsMaster = left < voting.length;
-      const losesShard = snapshot.shards.some(({ master, replicas }) => {
-        const elsewhere = replicas.filter(
-          (one) => countsAsRedundancy(snapshot, one) && getNodeHost(snapshot, one.id) !== host,
-        );
-        return getNodeHost(snapshot, master.id) === host && elsewhere.length === 0;
-      });
-      return (holdsMaster && left < majority) || losesShard;
-    }) ?? null
-  );
+/** A node that is not monitored is taken to have a host of its own. */
+function getHost(snapshot: ClusterSnapshot, entry: ClusterNodesEntry): string {
+  return findNodeById(snapshot, entry.id)?.node ?? getNodeName(snapshot, entry);
 }

@@ -7,32 +7,35 @@ import { mayMissSuccessor } from "../../shared/safety/takeover";
 import { listSwitchoverCandidates, listTakeoverGroups } from "./candidates";
 import {
   findSoleMaster,
+  listMasters,
   listReplicas,
   measureReplicaLagBytes,
   type ReplicationSnapshot,
   listDirectReplicas,
 } from "./snapshot";
 import { applyMasterSettings } from "../server/failure-impact";
+import { buildTolerance, countLeaderHosts, countPossibleLeaders } from "../../shared/prediction/tolerance";
+import { isServerStateUnknown } from "../server/server";
+import { listUnmonitoredMasters } from "./health";
 
 export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
   const master = findSoleMaster(snapshot);
   const successors = listSwitchoverCandidates(snapshot);
-  const copies = master === null ? null : [master, ...successors];
-  const spare = countToleratedFailures(master, successors, listReplicas(snapshot).length);
-  const describe = (object: FaultTolerance["object"], count: number | null): FaultTolerance => ({
-    object,
-    needs: Math.max(1, (count ?? 0) - spare),
-    has: count,
-    tolerates: count === null ? null : Math.min(count - 1, spare),
-    limitingDomain: master?.node ?? null,
-    evidence: snapshot.servers.map(({ info }) => info.evidence.id),
+  const serverCount = countPossibleLeaders({
+    leaderCount: listMasters(snapshot).length,
+    mayMissLeader: snapshot.servers.some(isServerStateUnknown) || listUnmonitoredMasters(snapshot).length > 0,
+    successorCount: successors.length,
+    mayMissSuccessor: false,
   });
+  const hostCount = countLeaderHosts(serverCount, master === null ? [] : [master, ...successors]);
+  const common = {
+    maxSpare: countToleratedFailures(master, successors, listReplicas(snapshot).length),
+    limitingDomain: master?.node,
+    evidence: snapshot.servers.map(({ info }) => info.evidence.id),
+  };
   return [
-    describe(createMessage("redis-replication/tolerance.servers"), copies?.length ?? null),
-    describe(
-      createMessage("redis-replication/tolerance.hosts"),
-      copies && new Set(copies.map(({ node }) => node)).size,
-    ),
+    buildTolerance(createMessage("redis-replication/tolerance.servers"), { ...common, has: serverCount }),
+    buildTolerance(createMessage("redis-replication/tolerance.hosts"), { ...common, has: hostCount }),
   ];
 }
 

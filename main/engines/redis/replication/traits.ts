@@ -3,7 +3,10 @@ import { collectMetricTraits } from "../../shared/views/metric-table";
 import { redisServerTraits } from "../server/traits";
 import { replicationMetrics } from "./metrics";
 
-const own: TraitDeclarations = { "full-copies": ["redis-replication/title"] };
+const own: TraitDeclarations = {
+  "full-copies": ["redis-replication/title"],
+  leadership: ["redis-replication/tolerance.servers"],
+};
 
 export const traits = declareTraits(
   "redis-replication",

@@ -1,16 +1,22 @@
 import type { FaultTolerance } from "../../../../contract/model/tolerance";
 import { createMessage } from "../../../../contract/i18n/message";
-import { isServerDown } from "../server/server";
+import { isServerDown, isServerStateUnknown } from "../server/server";
 import { countToleratedFailures } from "../server/takeover/shortfalls";
 import {
   isQuorumUnknown,
   countKnownSentinels,
+  findDataServerByAddress,
   findSoleMaster,
+  listMasters,
   listSentinelsMonitoringMaster,
   type SentinelSnapshot,
   listReplicas,
 } from "./snapshot";
-import { listSentinelSuccessors } from "./safety/facts";
+import { listSentinelSuccessors, sentinelSafety } from "./safety/facts";
+import { buildTolerance, countPossibleLeaders } from "../../shared/prediction/tolerance";
+import { mayMissSuccessor } from "../../shared/safety/takeover";
+import { countToleratedHostFailures } from "../server/host-tolerance";
+import { computeTolerableHostFailures } from "../../shared/quorum/quorum";
 
 /**
  * Computes how many more sentinel, data server and host failures the deployment can tolerate. Dead sentinels that their
@@ -19,38 +25,56 @@ import { listSentinelSuccessors } from "./safety/facts";
 export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);
   const needs = countRequiredSentinelVotes(snapshot);
-  const usable = isQuorumUnknown(snapshot) ? null : countSentinelsAbleToVote(snapshot);
+  const watchingHosts = listSentinelsMonitoringMaster(snapshot).map(({ node }) => node);
+  const votes = buildTolerance(createMessage("redis-sentinel/tolerance.votes"), {
+    needs: needs ?? 1,
+    has: needs === null || isQuorumUnknown(snapshot) ? null : countSentinelsAbleToVote(snapshot),
+    limitingDomain: computeTolerableHostFailures(watchingHosts, needs ?? 1).greatest,
+    evidence,
+  });
   const master = findSoleMaster(snapshot);
-  const eligible = listSentinelSuccessors(snapshot);
-  const spare = countToleratedFailures(master, eligible, listReplicas(snapshot).length);
-  const isUnknown = needs === null || usable === null || master === null;
-  const fatal = isUnknown ? null : findCriticalHost(snapshot, needs);
-  return [
-    {
-      object: createMessage("redis-sentinel/tolerance.votes"),
-      needs: needs ?? 1,
-      has: needs === null ? null : usable,
-      tolerates: needs === null || usable === null ? null : usable - needs,
-      limitingDomain: findHostWithMostSentinels(snapshot),
-      evidence,
-    },
-    {
-      object: createMessage("redis-sentinel/tolerance.replicas"),
-      needs: eligible.length + 1 - spare,
-      has: master === null ? null : eligible.length + 1,
-      tolerates: master === null ? null : spare,
-      limitingDomain: master?.node ?? null,
-      evidence,
-    },
-    {
-      object: createMessage("redis-sentinel/tolerance.hosts"),
-      needs: 1,
-      has: isUnknown ? null : fatal === null ? 2 : 1,
-      tolerates: isUnknown ? null : fatal === null ? 1 : 0,
-      limitingDomain: fatal,
-      evidence,
-    },
-  ];
+  const servers = buildTolerance(createMessage("redis-sentinel/tolerance.replicas"), {
+    has: countPossibleRedisMasters(snapshot),
+    maxSpare: countToleratedFailures(master, listSentinelSuccessors(snapshot), listReplicas(snapshot).length),
+    limitingDomain: master?.node,
+    evidence,
+  });
+  return [votes, servers, assessHostTolerance(snapshot, votes, servers)];
+}
+
+function countPossibleRedisMasters(snapshot: SentinelSnapshot): number | null {
+  const { data, advertisedMaster } = snapshot;
+  const isUnmonitored =
+    advertisedMaster !== null && findDataServerByAddress(snapshot, advertisedMaster.address) === null;
+  return countPossibleLeaders({
+    leaderCount: listMasters(snapshot).length,
+    mayMissLeader: isUnmonitored || data.some(isServerStateUnknown),
+    successorCount: listSentinelSuccessors(snapshot).length,
+    mayMissSuccessor: sentinelSafety.listTakeoverGroups(snapshot).some(mayMissSuccessor),
+  });
+}
+
+function assessHostTolerance(
+  snapshot: SentinelSnapshot,
+  votes: FaultTolerance,
+  servers: FaultTolerance,
+): FaultTolerance {
+  const object = createMessage("redis-sentinel/tolerance.hosts");
+  const { evidence } = servers;
+  const master = findSoleMaster(snapshot);
+  if (master === null) return buildTolerance(object, { has: servers.has, evidence });
+  if (votes.tolerates === null || servers.tolerates === null) return buildTolerance(object, { has: null, evidence });
+  const successors = listSentinelSuccessors(snapshot).map(({ node }) => node);
+  const voters = snapshot.sentinels.filter((one) => !isServerDown(one)).map(({ node }) => node);
+  // Some running sentinels may be unable to vote. It is not known which, so they are added to the votes needed.
+  const votesNeeded = voters.length - votes.tolerates;
+  const spare = countToleratedHostFailures({ master: master.node, successors, voters, votesNeeded });
+  return buildTolerance(object, {
+    has: new Set([master.node, ...successors, ...voters]).size,
+    maxSpare: Math.min(spare, servers.tolerates),
+    limitingDomain: spare === 0 ? master.node : undefined,
+    evidence,
+  });
 }
 
 /**
@@ -72,24 +96,4 @@ export function countSentinelsAbleToVote(snapshot: SentinelSnapshot): number {
     quorum.kind === "value" ? quorum.value.usableCount : 1,
   );
   return Math.min(Math.max(0, ...reportedCounts), snapshot.sentinels.filter((one) => !isServerDown(one)).length);
-}
-
-function findHostWithMostSentinels(snapshot: SentinelSnapshot): string | null {
-  const counts = new Map<string, number>();
-  for (const { node } of listSentinelsMonitoringMaster(snapshot)) counts.set(node, (counts.get(node) ?? 0) + 1);
-  return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
-}
-
-/**
- * Returns the master's host if its failure would leave too few votes or no replica to promote. Otherwise returns null.
- */
-function findCriticalHost(snapshot: SentinelSnapshot, needs: number): string | null {
-  const master = findSoleMaster(snapshot);
-  if (master === null) return null;
-  const others = listSentinelSuccessors(snapshot).filter((one) => one.node !== master.node).length;
-  const onHost = snapshot.sentinels.filter((one) => one.node === master.node && !isServerDown(one)).length;
-  const votes = countSentinelsAbleToVote(snapshot) - onHost;
-  // Return the master's host if losing it would leave no replica to promote (`others`) or too few sentinel votes. Other
-  // hosts need no check, because the master keeps serving if one of them fails.
-  return others === 0 || votes < needs ? master.node : null;
 }

@@ -5,6 +5,7 @@ import { dataServerMetrics, sentinelMetrics } from "./metrics";
 
 const own: TraitDeclarations = {
   "full-copies": ["redis-sentinel/title"],
+  leadership: ["redis-sentinel/tolerance.replicas"],
   "must-agree": ["redis-sentinel/claim.configEpoch", "redis-sentinel/claim.replicas", "redis-sentinel/claim.sentinels"],
 };
 

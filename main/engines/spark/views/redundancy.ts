@@ -1,31 +1,23 @@
-import { type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../../contract/model/tolerance";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
-import { assessFailoverImpact } from "../../shared/safety/failover-impact";
-import { listSuccessors, mayMissSuccessor } from "../../shared/safety/takeover";
 import { formatLabels } from "../application-state";
 import { getMasterGroup } from "../safety";
-import { type RegisteredWorker, type SparkSnapshot, isDown, listDriversOn } from "../snapshot";
+import { type RegisteredWorker, type SparkSnapshot, isDown, listDriversOn, listUnmonitoredMasters } from "../snapshot";
+import { buildTolerance } from "../../shared/prediction/tolerance";
+import { assessMasterLosses, countPossibleMasters } from "../../shared/prediction/masters";
 
 /** Applications take every core that they are offered and run with fewer, so one worker is enough. */
 export function assessSparkTolerance(snapshot: SparkSnapshot): readonly FaultTolerance[] {
-  const { masters, leader, workers } = snapshot;
+  const { masters, workers } = snapshot;
   if (masters.length === 0) return [];
   const group = getMasterGroup(snapshot);
-  const count = (code: MessageCode, has: number | null): FaultTolerance => ({
-    object: createMessage(code),
-    needs: 1,
-    has,
-    tolerates: has === null ? null : has - 1,
-    limitingDomain: null,
-    evidence: [...group.evidence],
-  });
+  const evidence = [...group.evidence];
+  const masterCount = countPossibleMasters(masters, group, listUnmonitoredMasters(snapshot));
+  const workerCount = workers?.filter(({ isServing }) => isServing).length ?? null;
   return [
-    count(
-      "spark/tolerance.masters",
-      mayMissSuccessor(group) ? null : leader === null ? 0 : 1 + listSuccessors(group).length,
-    ),
-    count("spark/tolerance.workers", workers?.filter(({ isServing }) => isServing).length ?? null),
+    buildTolerance(createMessage("spark/tolerance.masters"), { has: masterCount, evidence }),
+    buildTolerance(createMessage("spark/tolerance.workers"), { has: workerCount, evidence }),
   ];
 }
 
@@ -34,16 +26,7 @@ export function assessSparkFailureImpact(
   ended: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const { members, masters, leader, workers } = snapshot;
-  const group = getMasterGroup(snapshot);
-  const ofMasters =
-    group.leader === null
-      ? []
-      : assessFailoverImpact("spark", {
-          leader: group.leader,
-          copies: masters.filter(({ memberState }) => memberState.kind === "standby").map(({ member }) => member),
-          candidates: listSuccessors(group).filter((member) => !ended.has(member)),
-          mayMiss: mayMissSuccessor(group),
-        });
+  const ofMasters = assessMasterLosses("spark", masters, getMasterGroup(snapshot), { ended });
   const ofOthers = members
     .filter((one) => one.kind !== "master" && !isDown(one) && !isMemberStateUnknown(one.memberState))
     .flatMap(({ member, kind }): readonly FailureImpact[] => {

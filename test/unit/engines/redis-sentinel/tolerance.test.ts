@@ -16,8 +16,8 @@ const healthy: Members = replayCase(
 );
 
 /** Returns the failure tolerances by name if every sentinel reports this many usable sentinels. */
-function tolerated(usableCount: number): unknown {
-  const members = healthy.map((one): Members[number] => {
+function tolerated(usableCount: number, deployment = healthy): unknown {
+  const members = deployment.map((one): Members[number] => {
     const { quorum } = one.readings;
     if (quorum?.kind !== "value") return one;
     return { ...one, readings: { ...one.readings, quorum: { ...quorum, value: { ...quorum.value, usableCount } } } };
@@ -33,4 +33,24 @@ function tolerated(usableCount: number): unknown {
 it("host tolerance uses the same vote count, in which sentinels that cannot reach each other have no quorum", () => {
   expect(tolerated(3)).toEqual({ votes: 1, replicas: 2, hosts: 1 });
   expect(tolerated(1)).toEqual({ votes: -1, replicas: 2, hosts: 0 });
+});
+
+/** Adds two hosts that run only a sentinel. */
+function addTwoSentinels(): Members {
+  const sentinel = healthy.find(({ readings }) => readings.quorum !== undefined);
+  const added = ["s4", "s5"].map((node) => ({
+    ...sentinel,
+    memberConfig: { ...sentinel.memberConfig, node, member: node },
+  }));
+  return [...healthy, ...added].map((one) => {
+    const { master } = one.readings;
+    if (master?.kind !== "value") return one;
+    const value = { ...master.value, otherSentinelCount: 4 };
+    return { ...one, readings: { ...one.readings, master: { ...master, value } } };
+  });
+}
+
+it("five sentinels and two replicas, on hosts of their own, tolerate the loss of two hosts", () => {
+  expect(tolerated(5, addTwoSentinels())).toEqual({ votes: 2, replicas: 2, hosts: 2 });
+  expect(tolerated(4, addTwoSentinels())).toEqual({ votes: 1, replicas: 2, hosts: 1 });
 });

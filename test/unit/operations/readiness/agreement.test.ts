@@ -7,7 +7,7 @@ import { listHarms } from "../../../../main/operations/patch/harm";
 import { assessReadiness } from "../../../../main/operations/readiness/assess";
 import { describeHostStop } from "../../../../main/operations/readiness/host-stop";
 import { predictLoss, summarizeLoss } from "../../../../main/operations/readiness/loss";
-import { findLimitingTolerance } from "../../../../renderer/views/cluster/health-facts-model";
+import { findLimitingTolerance } from "../../../../contract/model/tolerance";
 import { buildCaseFacts, recordedScene } from "../../../../tools/gallery/example-readiness";
 import { listRecordedClusterIds } from "../../../../tools/gallery/recorded-fleet";
 import { nowMs } from "./facts";

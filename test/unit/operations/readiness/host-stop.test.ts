@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findLimitingTolerance } from "../../../../renderer/views/cluster/health-facts-model";
+import { findLimitingTolerance } from "../../../../contract/model/tolerance";
 import { assessAltered } from "../../../support/altered";
 import { predictStop } from "../../../support/host-stop";
 import { heedRefusedClients } from "../../../../main/engines/shared/prediction/refused-clients";
