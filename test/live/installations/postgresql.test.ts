@@ -117,7 +117,7 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 
 
   it("23: pg_ctl with the port on the command line and a relative data directory", async () => {
     const site = await openSite();
-    const [first, second] = site.hosts;
+    const [first, second, third] = site.hosts;
     const [bin, dataDirectory] = ["/opt/builds/postgresql-17/bin", "/data/pg"];
     const start = `cd /data; runuser -u postgres -- ${bin}/pg_ctl -s -D pg -l /tmp/pg.log -o '-p 5433 -c work_mem=7MB' start`;
     const cluster = await installStreaming(site, { bin, dataDirectory, start, port: 5433 });
@@ -129,8 +129,12 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 
     await killServer(cluster, first);
     await waitForNoPrimary(app);
     await recover(app, "failover", second);
+    // This cluster has no slots, and a standby that is slow to receive must survive the checkpoint of the copy.
+    await site.run(third, "pkill -STOP -f '^postgres: .*walreceiver'");
     await recover(app, "rebuild-from-primary", first);
+    await site.run(third, "pkill -CONT -f '^postgres: .*walreceiver'");
     await waitForGreen(app);
+    expect(await site.run(second, cluster.buildSql("SELECT count(*) FROM pg_replication_slots"))).toMatch(/^0$/m);
     expect(await site.run(first, cluster.buildSql("SHOW work_mem"))).toContain("7MB");
     await expectReplication(cluster, second);
   });

@@ -35,7 +35,7 @@ interface DataSizes {
 
 const script = loadScript(new URL("./measure-data.sh", import.meta.url));
 /** pg_basebackup reads the files through one connection and the WAL through another. */
-const sendersPerCopy = 2;
+export const sendersPerCopy = 2;
 
 export function listRefillBlockers(refill: Refill, lookUp: PlanLookup): readonly Message[] {
   return [...listSenderBlockers(refill), ...listSpaceBlockers(refill, lookUp)];

@@ -2,7 +2,7 @@
 # Replaces a server's data with pg_basebackup. The old data directory is renamed first, and is restored if the copy
 # fails. If it cannot be renamed, as with a mount point, the old data moves to a `pgsql_tmp.*` subdirectory, which base
 # backups skip. A pg_wal directory on another disk stays in use, and its old files are saved with the old data.
-suffix=$1 source=$2 slot=$3 mark=$4
+suffix=$1 source=$2 slot=$3 mark=$4 holds_wal=$5
 data=$(cd "$data" && pwd -P) && cd / || exit 1
 use_secret
 
@@ -14,12 +14,25 @@ unused() {
   done
   echo "$name"
 }
+# A base backup begins with a WAL switch and a checkpoint, which can remove a segment that a standby without a slot is
+# still receiving. A temporary slot keeps that WAL for a minute at most. Prints the PID of its session once it exists.
+hold_wal() {
+  create="CREATE_REPLICATION_SLOT evenkeel_rebuild TEMPORARY PHYSICAL RESERVE_WAL"
+  {
+    "$bin/psql" -XAtw -d "$source replication=true" -c "$create" -c '\! exec sleep 60 >&- 2>&-' </dev/null &
+    echo "$!"
+  } | head -n 2 | grep -x '[0-9]*'
+}
 # A new directory takes its parent's SELinux label, which a confined server may not be allowed to use. The label of the
 # old directory $2 is copied, because `restorecon` knows only the labels that were also added to the policy.
 copy() {
   mkdir -m 700 "$1" || return
   ! selinuxenabled 2>/dev/null || chcon --reference="$2" "$1"
+  holder=${holds_wal:+$(hold_wal)}
   "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast ${slot:+-S "$slot"} </dev/null
+  status=$?
+  [ -z "$holder" ] || ! grep -qs evenkeel_rebuild "/proc/$holder/cmdline" || kill "$holder"
+  return "$status"
 }
 move() {
   for file in "$1"/*; do

@@ -1,6 +1,7 @@
 import { createMessage, type MessageCode } from "../../../../../../contract/i18n/message";
 import type { HostPrerequisite, Step } from "../../../../api/recovery";
 import { addPrerequisites } from "../../../../shared/control/prerequisites";
+import { sendersPerCopy } from "../../../server/refill";
 import { formatConninfo, parseConninfo } from "../../conninfo";
 import { hasStandbySignalFile, type PostgresServerSnapshot } from "../../snapshot";
 import { findTimeline } from "../../history/timelines";
@@ -92,14 +93,23 @@ const baseBackupScript = [
 export function buildBaseBackupStep(joinContext: StandbySetupParameters): Step {
   const { target, primary, upstream, slot } = joinContext;
   const mark = buildResyncCompletedMarker("copied", target, primary, upstream.connection, slot);
+  const suffix = `before-timeline-${findTimeline(primary) ?? "unknown"}`;
+  // The target's own slot, if it has one, already keeps the WAL that the other standbys are receiving.
+  const holdsWal = slot === "" && hasSpareSender(primary);
   const copy = buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
     deadlineMs: baseBackupTimeoutMs,
     mark,
     essence: `pg_basebackup -D ${target.memberConfig.settings.dataDirectory} -d <${primary.member}> -X stream`,
     script: baseBackupScript,
-    args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
+    args: [suffix, upstream.connection, slot, mark, holdsWal ? "yes" : ""],
   });
   return { ...copy, overwrites: { member: target.member, keepsOldData: true } };
+}
+
+/** Returns true if a WAL sender remains free beside the two that pg_basebackup takes. */
+function hasSpareSender({ parameters, replication }: PostgresServerSnapshot): boolean {
+  if (parameters.kind !== "value" || replication.kind !== "value") return false;
+  return Number(parameters.value["max_wal_senders"]) > replication.value.length + sendersPerCopy;
 }
 
 interface ResyncCommand {
