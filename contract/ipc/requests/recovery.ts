@@ -54,7 +54,8 @@ export const createApprovalSchema = () =>
 
 export const recoveryRequests = {
   /** Checks which recoveries would work by planning each one, including for simulated outages. No recovery is run. */
-  "preflight:run": defineRequest(() => [clusterId, preflightSchema]),
+  /** With `skipsOutages`, it plans only what could run now, and simulates no failure. */
+  "preflight:run": defineRequest(() => [clusterId.extend({ skipsOutages: z.boolean().optional() }), preflightSchema]),
   "preflight:blind-spots": defineRequest(() => [clusterId, z.array(blindSpotSchema)]),
   /** Plans the recommended recoveries on trial, and returns the cluster's offers with the results. */
   "preflight:suggestions": defineRequest(() => [clusterId, z.array(recoveryActionAvailabilitySchema)]),

@@ -21,13 +21,17 @@ import { createRecentLogReader } from "../../monitor/investigate/start";
 import { listStartObstacles } from "../../monitor/investigate/start-obstacles";
 import { listDependentWarnings } from "../../operations/platform/dependents";
 import type { Cluster } from "../../../contract/model/inventory";
-import { hostMonitoringEngine } from "../../engines/registry";
+import { hostMonitoringEngine, loadKnownPrograms } from "../../engines/registry";
 import { markCommandLease } from "../../recovery/runner/give-way";
 import { findHostScope, isHostScope, isJobScope, listClustersInScope } from "../../recovery/runner/host-scope";
 import { warnOfMaintainedStarts } from "../../recovery/runner/plan/maintenance-warnings";
 import type { RecoveryRunnerDeps } from "../../recovery/runner/runner-deps";
 import { getOperatorName } from "../../base/ipc/caller";
 import { explainReadOnly } from "../../../contract/logic/read-only";
+import { createRecoveryStepExecutor } from "../../recovery/runner/execute/perform";
+import type { HostReaders } from "../../recovery/runner/plan/planning";
+import type { SshConnectionPool } from "../../remote/ssh/access";
+import { shareReads } from "../../remote/ssh/shared-reads";
 
 interface RunnerStartOptions extends Pick<
   Parameters<typeof createRecoveryRunner>[0],
@@ -49,6 +53,19 @@ export function startRecoveryRunner(
 ): RecoveryRunner {
   const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
   const leaseClient = createSshLeaseClient(access);
+  const createHostChecks = (pool: SshConnectionPool): Omit<HostReaders, "performer"> => ({
+    listDependentWarnings: (cluster) =>
+      listDependentWarnings({ access: pool, wire, clock, inventory, monitor: observer }, cluster),
+    listStartObstacles: async (seen, members) => {
+      const assessment = observer.latest(seen.cluster.clusterId);
+      const readLog = createRecentLogReader({ ...context, access }, () => assessment);
+      return [
+        ...warnOfMaintainedStarts(assessment, members),
+        ...(await listStartObstacles({ access: pool, wire, clock }, seen, members)),
+        ...(await listRejectedFiles({ access: pool, wire, clock, assessment, readLog }, seen, members)),
+      ];
+    },
+  });
   const deps: RecoveryRunnerDeps = {
     journal: recovery.journal,
     observer,
@@ -69,16 +86,11 @@ export function startRecoveryRunner(
     trust,
     pause,
     getCluster: context.findCluster,
-    listDependentWarnings: (cluster) =>
-      listDependentWarnings({ access, wire, clock, inventory, monitor: observer }, cluster),
-    listStartObstacles: async (seen, members) => {
-      const assessment = observer.latest(seen.cluster.clusterId);
-      const readLog = createRecentLogReader({ ...context, access }, () => assessment);
-      return [
-        ...warnOfMaintainedStarts(assessment, members),
-        ...(await listStartObstacles({ access, wire, clock }, seen, members)),
-        ...(await listRejectedFiles({ access, wire, clock, assessment, readLog }, seen, members)),
-      ];
+    ...createHostChecks(access),
+    shareHostReads: (reads) => {
+      const shared = shareReads(access, reads);
+      const executor = createRecoveryStepExecutor({ access: shared, wire, clock, loadPrograms: loadKnownPrograms });
+      return { performer: executor, ...createHostChecks(shared) };
     },
     reachedAs: async (cluster, node) => {
       const login = cluster.nodes.find((one) => one.node === node)?.login;

@@ -88,11 +88,12 @@ function isSettled({ cluster, engine, snapshot }: ClusterView, { observed }: Los
 }
 
 export async function tryHosts(
-  deps: TrialDeps,
+  { runner, clock }: TrialDeps,
   { inventory, scene, views, labels, machines }: Readings,
   nodes: readonly string[],
   work: PatchWork,
 ): Promise<PatchFacts> {
+  const deps: TrialDeps = { runner, clock, reads: new Map() };
   const limiter = createConcurrencyLimiter(maxConcurrentTrials);
   const trials = await Promise.all(
     views.map((view) => {

@@ -14,13 +14,14 @@ import { startSurvey } from "../readiness/survey";
 import { loadScript } from "../../remote/ssh/script";
 import { isHostKeyError } from "../../remote/ssh/ssh-error";
 import type { PatchDeps, PatchedEngine } from "./deps";
+import { shareReads, type SharedReads } from "../../remote/ssh/shared-reads";
 
 /** One fresh poll of a cluster, with the readings that only recoveries take. */
 export interface ClusterView {
   readonly cluster: Cluster;
   readonly snapshot: unknown;
   readonly engine: PatchedEngine<unknown>;
-  inspectBoots(members: readonly string[]): Promise<readonly RebootRemark[]>;
+  inspectBoots(members: readonly string[], reads?: SharedReads): Promise<readonly RebootRemark[]>;
   /** The paths are those on the member's host. */
   listDataDirectories(member: string): readonly string[];
 }
@@ -36,10 +37,11 @@ export function viewCluster(
     const last = poll === "last" ? deps.monitor.findLastReadings(clusterId) : undefined;
     const snapshot =
       last === undefined ? (await deps.monitor.observe(engine, cluster)).snapshot : engine.snapshot(last);
-    const inspectBoots: ClusterView["inspectBoots"] = async (members) => {
+    const inspectBoots: ClusterView["inspectBoots"] = async (members, reads = new Map()) => {
       const polled = deps.monitor.findLastReadings(clusterId) ?? [];
       const servers = polled.filter(({ memberConfig }) => members.includes(memberConfig.member));
-      return [...(await inspectNextBoots(deps, engine, snapshot, servers)).values()].flat();
+      const sharing = { ...deps, access: shareReads(deps.access, reads) };
+      return [...(await inspectNextBoots(sharing, engine, snapshot, servers)).values()].flat();
     };
     const listOnHost: ClusterView["listDataDirectories"] = (name) =>
       cluster.members

@@ -17,9 +17,12 @@ import { listMembersOn, type ClusterView } from "./read";
 import { checkInSync, listOpenActions } from "./servers";
 import { composeTrialRestart, type StopRequest } from "./stop-servers";
 import type { MovableLeader } from "./waves";
+import type { SharedReads } from "../../remote/ssh/shared-reads";
 
 export interface TrialDeps extends Pick<PatchDeps, "clock"> {
   readonly runner: Pick<PatchDeps["runner"], "rehearse" | "explainReadOnly" | "runs">;
+  /** Set while a whole patch is planned, whose trials ask the hosts many questions twice. */
+  readonly reads?: SharedReads;
 }
 
 export interface Trial {
@@ -78,7 +81,7 @@ export async function tryCluster(
 
 /** The leader takes its successor's place. If the cluster cannot spare that one, a switchover gains nothing. */
 async function tryLeader(
-  { runner }: TrialDeps,
+  { runner, reads }: TrialDeps,
   { cluster, snapshot }: ClusterView,
   leadership: Leadership,
   canSpare: (member: string) => boolean,
@@ -92,7 +95,7 @@ async function tryLeader(
   const plans: Plan[] = [];
   const blockers = [...leadership.blockers];
   for (const target of targets) {
-    const trial = toTrial([await runner.rehearse(cluster, action, target, snapshot)]);
+    const trial = toTrial([await runner.rehearse(cluster, action, target, snapshot, reads)]);
     const warnings = trial.plans.flatMap((one) => one.warnings);
     const objections = [...trial.blockers, ...warnings.filter((one) => leadsTo(one, "clients-refused now"))];
     blockers.push(...objections);
@@ -110,7 +113,9 @@ export async function tryServers(deps: TrialDeps, trial: ClusterTrial, node: str
   const handsOver = leaders.some(({ leader, successors }) => members.includes(leader) && successors.length > 0);
   const drained = [...drains].filter(([member]) => members.includes(member));
   const draining = toTrial(
-    await Promise.all(drained.map(([member, action]) => deps.runner.rehearse(cluster, action, member, snapshot))),
+    await Promise.all(
+      drained.map(([member, action]) => deps.runner.rehearse(cluster, action, member, snapshot, deps.reads)),
+    ),
   );
   const restart = await tryRestart(deps, trial, node, work, {
     handingOver: handsOver ? members : [],
@@ -128,7 +133,7 @@ export async function tryServers(deps: TrialDeps, trial: ClusterTrial, node: str
 }
 
 export async function tryRestart(
-  { runner }: TrialDeps,
+  { runner, reads }: TrialDeps,
   view: ClusterView,
   node: string,
   work: PatchWork,
@@ -136,8 +141,8 @@ export async function tryRestart(
 ): Promise<Trial> {
   const members = listMembersOn(view.cluster, [node]);
   const [response, remarks] = await Promise.all([
-    runner.rehearse(view.cluster, composeTrialRestart({ members, ...request }), node, view.snapshot),
-    view.inspectBoots(members),
+    runner.rehearse(view.cluster, composeTrialRestart({ members, ...request }), node, view.snapshot, reads),
+    view.inspectBoots(members, reads),
   ]);
   const trial = toTrial([response]);
   return trial.blockers.length > 0 ? trial : { ...trial, ...judgeBoot(remarks, work) };
@@ -166,6 +171,6 @@ export async function tryHostTasks(
   const emptySnapshot = hostMonitoringEngine.open((engine): unknown => engine.snapshot([]));
   const responses: PlanResponse[] = [];
   for (const { recovery } of listHostTasks(work, node))
-    responses.push(await deps.runner.rehearse(buildHostScope(host), recovery, node, emptySnapshot));
+    responses.push(await deps.runner.rehearse(buildHostScope(host), recovery, node, emptySnapshot, deps.reads));
   return toTrial(responses);
 }

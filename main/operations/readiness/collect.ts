@@ -18,6 +18,7 @@ import { runLossTrials } from "./predict";
 import { listExpectedMembers, readBoot } from "./boot-state";
 import { readDuties } from "./duties/read";
 import { inspectNextBoots } from "./next-boot";
+import { shareReads, type SharedReads } from "../../remote/ssh/shared-reads";
 
 export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts" | "resolve"> {
   readonly comparing: Comparisons;
@@ -38,22 +39,22 @@ export async function collectFacts(
     survey.observeRequired(cluster),
     survey.listDomains(cluster, labels),
   ]);
-  const [boots, backupSearch, verification, drift] = await Promise.all([
+  const hosts = new Set(domains.flatMap(({ nodes }) => nodes));
+  const [boots, backupSearch, verification, drift, duties, blindSpots] = await Promise.all([
     Promise.all(listExpectedMembers(cluster, seen.assessment).map((member) => readBoot(deps, member))),
     searchUnlessKnown(deps, cluster, seen.assessment),
     deps.comparing.requests["verify:read"]({ clusterId }),
     attempt(() => deps.comparing.readDrift(cluster)),
+    readDuties(deps, [...hosts]),
+    listBlindSpots(deps, cluster),
   ]);
   const required = [...observed.values()].filter((one) => one.cluster.clusterId !== clusterId);
-  const hosts = new Set(domains.flatMap(({ nodes }) => nodes));
   const trials = await runLossTrials(deps, required, hosts);
   return {
     ...seen,
     requiredFailoverBlockers: trials.failoverBlockers,
     requiredConnections: trials.connections,
-    ...{ observed, domains, plans, boots, backupSearch, verification, drift },
-    duties: await readDuties(deps, [...hosts]),
-    blindSpots: await listBlindSpots(deps, cluster),
+    ...{ observed, domains, plans, boots, backupSearch, verification, drift, duties, blindSpots },
     runs: deps.runner.runs(clusterId),
     nowMs: deps.clock.nowMs(),
     hasMessage: (code) => Object.hasOwn(catalogues.en, code),
@@ -71,12 +72,12 @@ async function attempt<T>(read: () => Promise<T>): Promise<Attempt<T>> {
 }
 
 async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Cluster): Promise<PlanFacts> {
-  const { preflight, readings, connections } = await dryRunRecoveries(
-    deps,
-    cluster,
-    (recovery) =>
-      recovery.automatic?.kind === "start" || checkedRecoveryTraits.some((trait) => recovery.traits?.includes(trait)),
-  );
+  const reads: SharedReads = new Map();
+  const { preflight, readings, connections } = await dryRunRecoveries(deps, cluster, {
+    reads,
+    isWanted: ({ automatic, traits }) =>
+      automatic?.kind === "start" || checkedRecoveryTraits.some((trait) => traits?.includes(trait)),
+  });
   const expected = listExpectedMembers(cluster, (await survey.observe(cluster)).assessment).map(({ member }) => member);
   const running = readings.filter(({ memberConfig }) => expected.includes(memberConfig.member));
   return deps.getEngineForCluster(cluster).open(async (engine) => {
@@ -84,7 +85,7 @@ async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Clust
     return {
       preflight,
       connections,
-      nextBoots: await inspectNextBoots(deps, engine, snapshot, running),
+      nextBoots: await inspectNextBoots({ ...deps, access: shareReads(deps.access, reads) }, engine, snapshot, running),
       clients: engine.describeClients?.(snapshot) ?? { kind: "by-protocol" },
       failoverTools: engine.listFailoverTools?.(snapshot) ?? [],
       startingReadOnly: engine.listStartingReadOnly?.(snapshot) ?? [],

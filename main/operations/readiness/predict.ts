@@ -93,12 +93,10 @@ export async function runLossTrials(
     if (known !== undefined) connections.set(cluster.clusterId, known);
     const needsSurvey = connects && own.length > 0 && assessment.members.length > 1 && known === undefined;
     if (!(needsFailover || needsSurvey) || isStale || deps.runner.isRecoveryActive(cluster.clusterId)) continue;
-    const tried = await dryRunRecoveries(
-      deps,
-      cluster,
-      ({ traits = [] }) => needsFailover && traits.includes("failover"),
-      needsSurvey ? nodes : new Set(),
-    );
+    const tried = await dryRunRecoveries(deps, cluster, {
+      isWanted: ({ traits = [] }) => needsFailover && traits.includes("failover"),
+      surveyedNodes: needsSurvey ? nodes : new Set(),
+    });
     failoverBlockers.set(cluster.clusterId, listFailoverBlockers(assessment, tried.preflight));
     if (!needsSurvey) continue;
     connections.set(cluster.clusterId, tried.connections);

@@ -25,6 +25,7 @@ import { chooseRecoveryDryRunScenarios, type RecoveryDryRunScenario } from "./ch
 import { createPacedReader } from "./paced-reader";
 import { withholdVerdictsAfterTimeout } from "./timeouts";
 import { explainReadOnly } from "../../../contract/logic/read-only";
+import { shareReads, type SharedReads } from "../../remote/ssh/shared-reads";
 
 type PreflightServices = Services & Pick<ConnectionsAndCredentials, "prompts">;
 
@@ -35,13 +36,25 @@ const maxPlanSlotMs = 10_000;
  * Checks which of a cluster's recoveries would work, by planning each against freshly polled data and against simulated
  * outages. Saves no plan and changes nothing on any host.
  */
-export async function runPreflight(deps: PreflightServices, cluster: Cluster): Promise<Preflight> {
-  const { preflight } = await dryRunRecoveries(deps, cluster, () => true);
+export async function runPreflight(
+  deps: PreflightServices,
+  cluster: Cluster,
+  skipsOutages: boolean,
+): Promise<Preflight> {
+  const scope = skipsOutages ? { skipsOutages, surveyedNodes: new Set<string>() } : {};
+  const { preflight } = await dryRunRecoveries(deps, cluster, scope);
   const readOnly = [explainReadOnly(deps.preferences.read(), cluster) ?? []].flat();
   return { ...preflight, problems: [...readOnly, ...preflight.problems] };
 }
 
-type RecoveryFilter = (recovery: Pick<RecoveryAction<unknown>, "action" | "traits" | "automatic">) => boolean;
+/** By default, every recovery is tried in every scenario, and the connections of all members are surveyed. */
+interface DryRunScope {
+  readonly isWanted?: (recovery: Pick<RecoveryAction<unknown>, "action" | "traits" | "automatic">) => boolean;
+  readonly surveyedNodes?: ReadonlySet<string>;
+  readonly skipsOutages?: boolean;
+  /** Given by a check that reads more from the same hosts. */
+  readonly reads?: SharedReads;
+}
 
 interface DryRuns {
   readonly preflight: Preflight;
@@ -50,12 +63,11 @@ interface DryRuns {
   readonly connections: ConnectionSurvey;
 }
 
-/** Like `runPreflight`, for some recoveries and without regard to read-only mode. The survey covers the members on `nodes`. */
+/** Like `runPreflight`, for some recoveries and without regard to read-only mode. */
 export async function dryRunRecoveries(
   deps: PreflightServices,
   cluster: Cluster,
-  isWanted: RecoveryFilter,
-  nodes?: ReadonlySet<string>,
+  scope: DryRunScope,
 ): Promise<DryRuns> {
   const { clusterId, name } = cluster;
   if (deps.runner.isRecoveryActive(clusterId))
@@ -64,8 +76,7 @@ export async function dryRunRecoveries(
   try {
     // Log in first, because a login may wait for the operator and that time must not count against the probe timeouts.
     const logins = await Promise.all(cluster.nodes.map(({ node }) => checkLogin(deps, node)));
-    const surveyed = cluster.members.filter(({ node }) => nodes?.has(node) ?? true).map(({ member }) => member);
-    const checked = await planRecoveries(deps, cluster, new Map(logins), isWanted, surveyed);
+    const checked = await planRecoveries(deps, cluster, new Map(logins), scope);
     const { recoveries, readings, connections } = checked;
     const problems = [...logins.flatMap(([, problem]) => problem ?? []), ...checked.problems];
     const preflight = redactAll({ clusterId, name, takenAt: deps.clock.nowMs(), problems, recoveries });
@@ -79,15 +90,16 @@ function planRecoveries(
   deps: PreflightServices,
   cluster: Cluster,
   loginProblems: ReadonlyMap<string, Message | null>,
-  isWanted: RecoveryFilter,
-  surveyed: readonly string[],
+  { isWanted = () => true, surveyedNodes, skipsOutages = false, reads = new Map() }: DryRunScope,
 ): Promise<Pick<Preflight, "problems" | "recoveries"> & Omit<DryRuns, "preflight">> {
   const limiter = createConcurrencyLimiter(maxConcurrentPlans);
+  const surveyed = cluster.members.filter(({ node }) => surveyedNodes?.has(node) ?? true).map(({ member }) => member);
   const plan = async (
     action: string,
     { target, scenario, snapshot }: RecoveryDryRunScenario<unknown>,
   ): Promise<PreflightCheck> => {
-    const result = await limiter.run(() => deps.runner.rehearse(cluster, action, target, snapshot), maxPlanSlotMs);
+    const rehearse = () => deps.runner.rehearse(cluster, action, target, snapshot, reads);
+    const result = await limiter.run(rehearse, maxPlanSlotMs);
     if (result.state === "refused") return { target, scenario, blockers: result.objections, warnings: [] };
     const nodes = new Set(result.plan.steps.filter(({ isRemembered }) => isRemembered).map(({ node }) => node));
     const blockers = [...nodes].flatMap((node) => loginProblems.get(node) ?? []);
@@ -99,12 +111,19 @@ function planRecoveries(
     const first = await pollClusterMembers(reader, engine, cluster.members, null);
     const { members } = await pollClusterMembers(reader, engine, cluster.members, first, "recovery");
     const snapshot = engine.snapshot(members);
-    const { survey, readings } = await surveyConnections(engine.safety, snapshot, surveyed, createPacedReader(deps));
+    const { survey, readings } = await surveyConnections(
+      engine.safety,
+      snapshot,
+      surveyed,
+      createPacedReader({ ...deps, access: shareReads(deps.access, reads) }),
+    );
     const recoveries = await Promise.all(
       chooseRecoveryDryRunScenarios({ ...engine, recoveries: engine.recoveries.filter(isWanted) }, members).map(
         async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
           const checks = await Promise.all(
-            trials.map((one) => plan(action, { ...one, snapshot: attachSurveyedReadings(one.snapshot, readings) })),
+            trials
+              .filter(({ scenario }) => scenario === null || !skipsOutages)
+              .map((one) => plan(action, { ...one, snapshot: attachSurveyedReadings(one.snapshot, readings) })),
           );
           return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
         },

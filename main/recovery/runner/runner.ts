@@ -34,6 +34,7 @@ import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
 import { findRunToOvertake } from "./give-way";
 import { isJobScope } from "./host-scope";
+import type { SharedReads } from "../../remote/ssh/shared-reads";
 
 export type RunParent = Pick<RunRecord, "operationId" | "rehearsal" | "isAutomatic">;
 
@@ -46,13 +47,15 @@ export interface RecoveryRunner {
   ): Promise<PlanResponse>;
   /**
    * Builds a trial plan from the given cluster snapshot, so that the preflight check can tell whether the recovery
-   * would be possible. The plan is not saved, so it cannot be approved.
+   * would be possible. The plan is not saved, so it cannot be approved. Trials with the same `reads` ask each host
+   * each question once.
    */
   rehearse(
     cluster: Cluster,
     action: string | ComposedRecovery,
     target: string,
     snapshot: unknown,
+    reads?: SharedReads,
   ): Promise<PlanResponse>;
   /** Plans the rest of an interrupted run: the remaining servers of a rolling operation, or the steps after a promotion. */
   planRest(runId: string): Promise<PlanResponse>;
@@ -376,11 +379,12 @@ export async function rehearse(
   action: string | ComposedRecovery,
   target: string,
   snapshot: unknown,
+  reads: SharedReads = new Map(),
 ): Promise<PlanResponse> {
   const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
   const drafted = await draftRecoveryPlan(
     // The hosts that such a snapshot has lost may be running.
-    { ...deps, observer, listSignsOfLife: undefined },
+    { ...deps, ...deps.shareHostReads?.(reads), observer, listSignsOfLife: undefined },
     cluster,
     { ...nameAction(action), target, leftOut: [] },
     [],

@@ -274,7 +274,7 @@ async function addHostBlockers(
   rows: readonly ActionRow[],
 ): Promise<readonly ActionRow[]> {
   if (rows.every(({ blockers }) => blockers.length > 0)) return rows;
-  const reply = await core.handle("preflight:run", { clusterId });
+  const reply = await core.handle("preflight:run", { clusterId, skipsOutages: true });
   if (!reply.ok && reply.sentence.code === "discover/preflight.recovering") return rows;
   return rows.map((row) => {
     if (row.blockers.length > 0) return row;

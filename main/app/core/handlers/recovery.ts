@@ -28,9 +28,9 @@ export function createRecoveryHandlers(
   }
 
   return {
-    "preflight:run": ({ clusterId }) => {
+    "preflight:run": ({ clusterId, skipsOutages = false }) => {
       deps.fleet.syncLogins();
-      return runPreflight(deps, getCluster(clusterId));
+      return runPreflight(deps, getCluster(clusterId), skipsOutages);
     },
     "preflight:blind-spots": ({ clusterId }) => listBlindSpots(deps, getCluster(clusterId)),
     "preflight:suggestions": async ({ clusterId }) => {

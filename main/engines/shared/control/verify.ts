@@ -79,22 +79,20 @@ export async function verifyPlanCommandsOnHost(
   const routes = prerequisites.filter(({ kind }) => kind === "reaches-any");
   const cutOff = (await Promise.all(routes.map((one) => verifyPrerequisite(access, one)))).flat();
   const checks = [
-    () => verifyTools(access, tools, commands),
-    ...planned.map((member) => () => verifyMember(access, member, startedUnits)),
+    verifyTools(access, tools, commands),
+    ...planned.map((member) => verifyMember(access, member, startedUnits)),
     ...prerequisites
       // Without a route, a login would only report the same cause again, after a timeout.
       .filter(({ kind }) => kind !== "reaches-any" && (kind !== "logs-in" || cutOff.length === 0))
-      .map((one) => () => verifyPrerequisite(access, one, fetchSecret)),
+      .map((one) => verifyPrerequisite(access, one, fetchSecret)),
   ];
-  const results: HostCheckResult[] = [];
-  for (const check of checks)
-    try {
-      results.push(...(await check()));
-    } catch (error) {
-      if (!(error instanceof VerificationAborted)) throw error;
-      results.push(error.blocker);
-    }
-  return removeDuplicates([...results, ...cutOff]);
+  const results = await Promise.all(checks.map((check) => check.catch(reportAbortedCheck)));
+  return removeDuplicates([...results.flat(), ...cutOff]);
+}
+
+function reportAbortedCheck(error: unknown): readonly HostCheckResult[] {
+  if (error instanceof VerificationAborted) return [error.blocker];
+  throw error;
 }
 
 /** Lists the servers that the commands stop, start or give a role. */

@@ -56,6 +56,7 @@ import { describeHandover } from "./handover";
 import { describeOffClaim } from "./attested-hosts";
 import type { OffClaim } from "../../../fleet/inventory/signs-of-life";
 import { bindToEngine, type ComposedRecovery } from "./composed";
+import type { SharedReads } from "../../../remote/ssh/shared-reads";
 
 /**
  * A recovery plan together with the commands and API calls that it would send. The draft stays in the core process; the
@@ -102,7 +103,12 @@ export interface PlanningDeps extends ObservationDeps, StepDisplayDeps {
     seen: { engine: Engine<F, P, S>; cluster: Cluster; snapshot: S },
     members: readonly string[],
   ) => Promise<readonly Warning[]>;
+  /** Returns readers for a trial, which take what other trials of the same check have already asked from `reads`. */
+  readonly shareHostReads?: (reads: SharedReads) => HostReaders;
 }
+
+/** All through which planning reads the hosts. */
+export type HostReaders = Pick<PlanningDeps, "performer" | "listDependentWarnings" | "listStartObstacles">;
 
 /** The parameters of a request to plan a recovery. */
 export interface RecoveryPlanRequest {
