@@ -137,7 +137,13 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
     certifiedUntil: z.number().nullable().default(null),
   }),
   z.object({ state: z.literal("connecting") }),
-  z.object({ state: z.literal("unreachable"), reason: messageSchema, since: z.number() }),
+  z.object({
+    state: z.literal("unreachable"),
+    reason: messageSchema,
+    since: z.number(),
+    /** Set if the host stopped answering on an open connection, as after a power cut. */
+    fellSilent: z.literal(true).optional(),
+  }),
 ]);
 export type Reachability = z.infer<typeof reachabilitySchema>;
 

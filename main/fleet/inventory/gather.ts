@@ -194,6 +194,7 @@ function toReachability(node: string, state: SshConnectionState): Reachability {
             ? state.error.sentence
             : createMessage("ssh/link-lost", { node, problem: state.error.message }),
         since: state.since,
+        ...(state.fellSilent && { fellSilent: true }),
       };
     case "idle":
     case "connecting":

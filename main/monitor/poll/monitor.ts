@@ -299,7 +299,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
             if (pollCount === maxConsecutivePolls || !isWatched() || !isUnconfirmed) return;
             // While others wait, a slow cluster's next poll takes its turn. A command that polls once has no next poll.
             if (deps.watch && entry.slowPollCount > 0 && queue.isCongested()) return;
-            await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
+            // A poll that waited for a timeout has already let that much time pass.
+            if (entry.slowPollCount === 0) await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
           }
         },
       }),

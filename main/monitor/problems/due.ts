@@ -13,6 +13,8 @@ import type { Problem } from "../../../contract/model/problem";
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
 /** A member that is unreadable for longer than a quick reboot takes is as much of a problem as one that has stopped. */
 const lostMemberAfterMs = 90_000;
+/** A host that fell silent is not rebooting. This allows for a new login, after the keepalives have run out. */
+const silentHostAfterMs = 10_000;
 /** One burst can raise a forecast. */
 const forecastAfterMs = 60_000;
 /** A backup source that cannot be read may only be on a host that reboots. */
@@ -26,14 +28,29 @@ export type DueProblem = OpenProblem & { readonly alertLevel: AlertLevel };
 /** Lists the problems to send now. One whose cause is being looked for waits a moment, so that one message carries both. */
 export function listDueProblems(assessment: Assessment): readonly DueProblem[] {
   return listProblems(assessment)
-    .filter((problem) => problem.heldBy === undefined && hasLasted(problem, assessment))
-    .filter((problem) => !isWaitingForCause(problem, assessment))
+    .filter((problem) => problem.heldBy === undefined)
+    .filter((problem) => isHostSilent(problem, assessment) || isConfirmed(problem, assessment))
     .map((problem) => ({ ...problem, alertLevel: rateAlert(problem, assessment) }));
 }
 
-function rateAlert({ headline, standsForHost }: OpenProblem, assessment: Assessment): AlertLevel {
+function isConfirmed(problem: OpenProblem, assessment: Assessment): boolean {
+  return hasLasted(problem, assessment) && !isWaitingForCause(problem, assessment);
+}
+
+/** While another host still answers, the fault is not that of this computer's own network. */
+function isHostSilent({ headline, standsForHost }: OpenProblem, assessment: Assessment): boolean {
+  if (!standsForHost || headline.mayBeCritical === true) return false;
+  const { nodes, takenAt } = assessment;
+  const own = nodes.find(({ node }) => node === findSubjectHost(headline.subject, assessment))?.reachability;
+  if (own?.state !== "unreachable" || own.fellSilent !== true) return false;
+  return takenAt - own.since >= silentHostAfterMs && nodes.some((one) => one.reachability.state === "reachable");
+}
+
+function rateAlert(problem: OpenProblem, assessment: Assessment): AlertLevel {
+  const { headline, standsForHost } = problem;
   if (headline.mayBeCritical === true) return rateSuspectedOutage(assessment.findings);
   if (hasFindingTrait(headline, "backup-fault")) return rateBackupFault(headline, assessment);
+  if (isHostSilent(problem, assessment)) return "degraded";
   return standsForHost && isLostForLong(headline, assessment) ? "degraded" : headline.level;
 }
 

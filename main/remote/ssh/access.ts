@@ -199,7 +199,13 @@ export type SshConnectionState =
        */
       readonly certifiedUntil: number | null;
     }
-  | { readonly state: "broken"; readonly since: number; readonly error: Error };
+  | {
+      readonly state: "broken";
+      readonly since: number;
+      readonly error: Error;
+      /** Set if the host stopped answering on an open connection. One that shuts down closes its connections. */
+      readonly fellSilent?: true;
+    };
 
 export interface SshClientInfo {
   readonly how: Message;

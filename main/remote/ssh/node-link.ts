@@ -165,12 +165,13 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
   }
 
   function markBroken(error: SshError): void {
-    const wasBrokenSince = state.state === "broken" ? state.since : deps.clock.nowMs();
+    const fellSilent = state.state === "ready" && error.kind === "silent";
+    const onset = state.state === "broken" ? state : { since: deps.clock.nowMs(), ...(fellSilent && { fellSilent }) };
     const pauseMs = Math.min(maxBackoffMs, firstBackoffMs * 2 ** failures);
     failures += 1;
     retryAtMs = deps.clock.monotonicMs() + pauseMs * (0.75 + 0.5 * deps.random());
     if (error !== lostError && error.kind !== "silent" && error.kind !== "unreachable") lostError = null;
-    if (!closed) setState({ state: "broken", since: wasBrokenSince, error: lostError ?? error });
+    if (!closed) setState({ ...onset, state: "broken", error: lostError ?? error });
   }
 
   function requireSessionInfo(): SshSessionInfo {

@@ -56,7 +56,7 @@ const accessDeniedCodes: readonly unknown[] = ["1045", "1698"];
 
 /** Creates a client for MySQL and MariaDB with one session per member. A statement is never sent a second time. */
 export function createMysqlClient(passwords: ServicePasswordProvider, known: PinnedCertificateStore): MysqlClient {
-  const sessions = createSqlSessionCache<Session>(({ connection }) => connection.close());
+  const sessions = createSqlSessionCache<Session>(({ connection }) => connection.close(), passwords);
   return {
     call: (access, call, deadlineMs, maxBytes, beforeSend) =>
       call.returnsPassword === true
@@ -65,7 +65,12 @@ export function createMysqlClient(passwords: ServicePasswordProvider, known: Pin
             call.endsSession === true
               ? null
               : { key: JSON.stringify([access.node, call.login]), isRoutine: call.isRoutine },
-            () => openSession({ access, call, deadlineMs, known }, passwords),
+            {
+              service,
+              node: access.node,
+              deadlineMs,
+              open: (given) => openSession({ access, call, deadlineMs, known }, given),
+            },
             (session) => {
               beforeSend();
               return runCall(session, access.node, call, deadlineMs, maxBytes);

@@ -49,14 +49,14 @@ const minStatementTimeoutMs = 10_000;
  * new connection starts a backend process on the host.
  */
 export function createPostgresClient(passwords: ServicePasswordProvider): PostgresClient {
-  const sessions = createSqlSessionCache(destroySession);
+  const sessions = createSqlSessionCache(destroySession, passwords);
   return {
     call: (access, call, deadlineMs, maxBytes, beforeSend) =>
       sessions.run(
         call.endsSession === true
           ? null
           : { key: JSON.stringify([access.node, call.login]), isRoutine: call.isRoutine },
-        () => openSession(access, call.login, deadlineMs, passwords),
+        { service, node: access.node, deadlineMs, open: (given) => openSession(access, call.login, deadlineMs, given) },
         (session, sentAhead: SentStatement | undefined) => {
           beforeSend();
           if (!session.isUsable) return Promise.resolve(null);

@@ -1,4 +1,5 @@
-import { OutcomeUnknownError } from "./service-login";
+import { withDeadline } from "./deadline";
+import { OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
 import { createSessionCache } from "./session-cache";
 
 /** A result row with its values as text, exactly as the server sent them. */
@@ -8,6 +9,21 @@ export interface SharedSession {
   readonly key: string;
   /** Set by polls, which keep no state in a session. Theirs is replaced from time to time. */
   readonly isRoutine: true | undefined;
+}
+
+/** How a call opens a session, if there is none. */
+export interface SessionLogin<S> {
+  readonly service: string;
+  readonly node: string;
+  readonly deadlineMs: number;
+  open(passwords: ServicePasswordProvider): Promise<S>;
+}
+
+/** A login that is under way. Other calls wait for it instead of starting their own. */
+interface PendingLogin {
+  readonly deadlineMs: number;
+  /** Set while it waits for a password, which says nothing about the server. */
+  needsPassword: boolean;
 }
 
 export interface SqlSessionCache<S> {
@@ -20,7 +36,7 @@ export interface SqlSessionCache<S> {
    */
   run<A>(
     shared: SharedSession | null,
-    open: () => Promise<S>,
+    login: SessionLogin<S>,
     send: (session: S, sentAhead: A | undefined) => Promise<readonly RawRow[] | null>,
     sendAhead?: (session: S) => A | undefined,
   ): Promise<string>;
@@ -50,25 +66,54 @@ async function drainQueue(queued: QueuedSession<unknown>): Promise<void> {
   if (queued.last !== last) await drainQueue(queued);
 }
 
-export function createSqlSessionCache<S>(closeSession: (session: S) => void): SqlSessionCache<S> {
-  const sessions = createSessionCache<QueuedSession<S>>(({ session }) => closeSession(session));
+function createQueue<S>(session: S, forget: () => void): QueuedSession<S> {
+  return { session, forget, last: Promise.resolve(), serialCount: 0 };
+}
 
-  function getOrOpenSession(shared: SharedSession | null, open: () => Promise<S>): Promise<QueuedSession<S>> {
-    const openQueue = async (forget: () => void): Promise<QueuedSession<S>> => ({
-      session: await open(),
-      forget,
-      last: Promise.resolve(),
-      serialCount: 0,
+export function createSqlSessionCache<S>(
+  closeSession: (session: S) => void,
+  passwords: ServicePasswordProvider,
+): SqlSessionCache<S> {
+  const sessions = createSessionCache<QueuedSession<S>>(({ session }) => closeSession(session));
+  const pendingLogins = new Map<string, PendingLogin>();
+
+  async function openShared(key: string, login: SessionLogin<S>, forget: () => void): Promise<QueuedSession<S>> {
+    const pending = { deadlineMs: login.deadlineMs, needsPassword: false };
+    const take: ServicePasswordProvider["take"] = (...request) => {
+      pending.needsPassword = true;
+      return passwords.take(...request).finally(() => (pending.needsPassword = false));
+    };
+    pendingLogins.set(key, pending);
+    try {
+      return createQueue(await login.open({ ...passwords, take }), forget);
+    } finally {
+      if (pendingLogins.get(key) === pending) pendingLogins.delete(key);
+    }
+  }
+
+  /**
+   * A call keeps its own deadline while it waits for the login of a much more patient one. Otherwise a background read
+   * would delay every poll of a hung server.
+   */
+  async function getOrOpenSession(shared: SharedSession | null, login: SessionLogin<S>): Promise<QueuedSession<S>> {
+    if (shared === null) return createQueue(await login.open(passwords), () => undefined);
+    const { key, isRoutine } = shared;
+    const opening = sessions.getOrOpen(key, (forget) => openShared(key, login, forget), isRoutine && drainQueue);
+    const pending = pendingLogins.get(key);
+    const { service, node, deadlineMs } = login;
+    if (pending === undefined || pending.deadlineMs < 2 * deadlineMs) return opening;
+    const joinedAtMs = performance.now();
+    return withDeadline(opening, deadlineMs, { service, node }, () => undefined).catch((error: unknown) => {
+      const waitedForPassword = pending.needsPassword || (passwords.lastWaitEndedAt?.(node) ?? 0) > joinedAtMs;
+      if (waitedForPassword) return opening;
+      throw error;
     });
-    return shared === null
-      ? openQueue(() => undefined)
-      : sessions.getOrOpen(shared.key, openQueue, shared.isRoutine && drainQueue);
   }
 
   return {
-    run: async (shared, open, send, sendAhead) => {
+    run: async (shared, login, send, sendAhead) => {
       for (let timeoutsAhead = 0; ;) {
-        const queued = await getOrOpenSession(shared, open);
+        const queued = await getOrOpenSession(shared, login);
         const sentAhead = queued.serialCount === 0 ? sendAhead?.(queued.session) : undefined;
         if (sentAhead === undefined) queued.serialCount += 1;
         // The time spent connecting is not deducted from the statement's timeout, because connecting has its own

@@ -78,6 +78,20 @@ describe("an unreadable server", () => {
     expect(listDue(judge(findings, { b: "lost" }))[0]).toBe(`${level} NodeUnreachable b`);
   });
 
+  it.each([
+    ["is degraded soon after its host has fallen silent", { since: nowMs - 10_000, fellSilent: true }, "reachable", 1],
+    ["once a new login has had time to succeed", { since: nowMs - 9_000, fellSilent: true }, "reachable", 0],
+    ["but not if the host closed the connection, as in a reboot", { since: nowMs - 20_000 }, "reachable", 0],
+    ["nor if no other host answers", { since: nowMs - 20_000, fellSilent: true }, "connecting", 0],
+  ])("%s", (_, silence, others, count) => {
+    const judged = judge([lostHost("b", ago(20))], { b: "lost" });
+    const nodes = judged.nodes.map(({ node, reachability }) => ({
+      node,
+      reachability: node === "b" ? { ...reachability, ...silence } : { state: others },
+    }));
+    expect(listDue({ ...judged, nodes })).toEqual(Array(count).fill("degraded NodeUnreachable b"));
+  });
+
   it("is not any server with a reading that fails", () => {
     expect(listDue(judge([doubt(on("b"), ago(600))]))).toEqual(["unknown Unread b"]);
   });
