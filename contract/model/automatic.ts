@@ -20,7 +20,8 @@ export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
  * recovery. However short the countdown, another poll must confirm the problem before the recovery starts.
  */
 export const autoRecoveryDelayBoundsSeconds = { least: 3, most: 600 } as const;
-export const defaultAutoRecoveryDelaySeconds = 30;
+/** Clients wait for as long as the countdown lasts, and nobody cancels at night what they have allowed. */
+export const defaultAutoRecoveryDelaySeconds = autoRecoveryDelayBoundsSeconds.least;
 export const autoRecoveryDelaySecondsSchema = z
   .number()
   .int()

@@ -6,7 +6,6 @@ import {
   autoRecoveryModes,
   defaultMaxLagBytes,
   defaultAutoRecoveryDelaySeconds,
-  autoRecoveryDelayBoundsSeconds,
   type AutoRecoveryStatus,
   type AutoRecoveryKind,
 } from "../../../contract/model/automatic";
@@ -29,7 +28,7 @@ import { NeedsRole } from "../../components/needs-role";
 import { findReadOnlyScope } from "../../../contract/logic/read-only";
 import { awaitStartCheck, useAwaitedFailover, useStartCheck } from "./use-start-check";
 
-const noticeChoicesSeconds = [autoRecoveryDelayBoundsSeconds.least, 10, defaultAutoRecoveryDelaySeconds, 60, 300];
+const noticeChoicesSeconds = [defaultAutoRecoveryDelaySeconds, 10, 30, 60, 300];
 const lagChoicesBytes = [0, 2 ** 20, defaultMaxLagBytes, 2 ** 28, 2 ** 30];
 
 function NumberSelect({

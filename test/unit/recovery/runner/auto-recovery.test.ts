@@ -205,7 +205,7 @@ describe("an automatic recovery that the operator enabled", () => {
   beforeEach(() => {
     harness = createRunnerHarness([{ name: "a", undo: "by" }]);
     [records, calls, ended, isOff, mode, isFull, isMaintained] = [[], [], "crashed", false, "on", false, false];
-    scheduler = open();
+    scheduler = open(30);
   });
 
   const missing = { state: "missing", reason: createMessage("probe/fault"), evidence: "" } as const;
@@ -247,8 +247,8 @@ describe("an automatic recovery that the operator enabled", () => {
   });
 
   it.each([
-    [3, 1],
-    [undefined, 6],
+    [undefined, 1],
+    [30, 6],
     [60, 12],
   ])("with a notice of %s seconds, starts after %i further polls", async (noticeSeconds, polls) => {
     scheduler = open(noticeSeconds);
@@ -302,7 +302,7 @@ describe("an automatic recovery that the operator enabled", () => {
     const seen = stopped(null);
     const hidden = { ...seen, members: seen.members.map((one) => ({ ...one, role: missing })) };
     for (let at = 0; at < 5; at += 1) await scheduler.seen(hidden);
-    scheduler = open();
+    scheduler = open(30);
     await poll(20);
     expect([listEvents(), harness.service.sends]).toEqual([["announced", "stopped"], []]);
   });
