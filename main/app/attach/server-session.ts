@@ -1,15 +1,11 @@
-import { readFile, stat } from "node:fs/promises";
-import { basename } from "node:path";
 import { type Message, createMessage } from "../../../contract/i18n/message";
 import { type RequestName, eventNames } from "../../../contract/ipc/channel-names";
 import type { RequestInput, RequestReply } from "../../../contract/ipc/channels";
-import { writeFileAtomically } from "../../base/store/write-file";
 import { checkBuild } from "../../base/ipc/build";
 import { createControlClient } from "../../base/ipc/control-client";
 import {
   type ControlAnswer,
   type ServerHello,
-  type TransferredFile,
   becomeViewerRequest,
   buildSchema,
   createFailure,
@@ -17,8 +13,9 @@ import {
 } from "../../base/ipc/control-protocol";
 import { RequestError } from "../../base/ipc/dispatch";
 import { getUserFacingMessage } from "../../base/ipc/user-facing-error";
-import type { BackendApi, CoreDeps, CoreListener, DesktopServices } from "../../base/ipc/port";
+import type { BackendApi, CoreDeps, CoreListener } from "../../base/ipc/port";
 import type { ServerStream } from "./open-stream";
+import { sendWithFiles } from "./transfer-files";
 
 /** One connection to a `watch`. It emits `core:state` when it ends. */
 export interface ServerSession extends Pick<BackendApi, "handle" | "close"> {
@@ -27,7 +24,6 @@ export interface ServerSession extends Pick<BackendApi, "handle" | "close"> {
 
 const pingEveryMs = 5_000;
 const maxSilentPings = 4;
-const maxUploadBytes = 32 << 20;
 /** A smaller difference between the clocks cannot be told from the network's delay. */
 const minClockOffsetMs = 1_000;
 
@@ -65,14 +61,8 @@ export async function startServerSession(
     throw new RequestError("refused", hello);
   }
 
-  async function sendWithFiles(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
-    const needsFile = name === "hosts:preview-import" && (argument as RequestInput<typeof name>).isSameFile !== true;
-    const { reply, file } = await client.send(name, argument, needsFile ? await chooseUpload(shell) : undefined);
-    return reply.ok && file !== undefined ? { ok: true, value: await saveDownload(shell, file) } : reply;
-  }
-
   async function exchange(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
-    const reply = await sendWithFiles(name, argument);
+    const reply = await sendWithFiles(client, shell, name, argument);
     if (!reply.ok) return reply;
     return { ok: true, value: shiftDeadlines(reply.value, name.endsWith(":then") ? 0 : clockOffsetMs) };
   }
@@ -105,26 +95,4 @@ export function shiftDeadlines<T>(value: T, offsetMs: number): T {
   const shift = (key: string, part: unknown): unknown =>
     typeof part === "number" && ["takenAt", "startsAt", "expiresAt"].includes(key) ? part + offsetMs : part;
   return JSON.parse(JSON.stringify(value), shift) as T;
-}
-
-async function chooseUpload(shell: DesktopServices): Promise<TransferredFile | undefined> {
-  const path = await shell.chooseOpenPath(false);
-  if (path === null) return undefined;
-  const found = await stat(path);
-  if (!found.isFile() || found.size > maxUploadBytes)
-    throw new RequestError("refused", createMessage("attach/not-one-file", { path, bytes: maxUploadBytes }));
-  return { name: basename(path), base64: await readFile(path, "base64") };
-}
-
-async function saveDownload(
-  shell: DesktopServices,
-  { name, base64, needsPrinting }: TransferredFile,
-): Promise<{ readonly path: string } | null> {
-  const bytes = Buffer.from(base64, "base64");
-  const content = needsPrinting === true ? await shell.printPdf?.(bytes.toString()) : bytes;
-  if (content === undefined) throw new RequestError("unavailable", createMessage("request/no-pdf"));
-  const path = await shell.chooseSavePath(basename(name));
-  if (path === null) return null;
-  writeFileAtomically(path, content);
-  return { path };
 }

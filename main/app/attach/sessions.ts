@@ -51,6 +51,7 @@ interface Session {
 /** A one-shot command serves only these. It may be patching for hours, so a recovery is among them. */
 const servedByCommands: readonly RequestName[] = [
   ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
+  "catalogue:read",
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
   ...(["platform:read", "patch:list", "operation:list", "operation:pause"] as const),
   ...(["recovery:plan", "recovery:approve", "preflight:run", "preflight:suggestions"] as const),

@@ -205,12 +205,13 @@ type CommandHandler<C> = (context: C, args: readonly string[], options: ParsedCl
 /**
  * How a command uses the data directory and the core (Evenkeel's backend):
  * - `read`: starts its own core, which cannot change a cluster.
+ * - `inspect`: asks the running app or `watch`, which has its connections open, or else is like `read`.
  * - `watch`: starts a core that locks the journal, polls and runs automatic recoveries.
  * - `recover`: connects to the running app or `watch`, or else starts a core that locks the journal.
  * - `plan`: like `recover`, but a core that it starts takes no lock and can only build plans.
  * - `view`: connects to the running app or `watch`, or else is like `read`. Either way it has only a viewer's rights.
  */
-export type CommandAccessMode = "read" | "watch" | "recover" | "plan" | "view";
+export type CommandAccessMode = "read" | "inspect" | "watch" | "recover" | "plan" | "view";
 
 export interface CliCommandUsingBackend extends CommandHelp {
   readonly access: CommandAccessMode;

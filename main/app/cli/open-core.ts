@@ -1,26 +1,19 @@
+import type { RequestInput, RequestName, RequestReply } from "../../../contract/ipc/channels";
 import type { UserPrompt } from "../../../contract/model/inventory";
-import type { RunRecord } from "../../../contract/model/recovery";
-import { createAttachedCore } from "../core/attached-core";
-import { parseServerAddress } from "../attach/open-stream";
-import { describeAttachError } from "../attach/server-session";
-import { restrictToViewer } from "../attach/within-role";
-import { catalogues } from "../../catalogue";
-import { createCore } from "../core/core";
-import type { ControlClient } from "../../base/ipc/control-client";
-import { becomeViewerRequest } from "../../base/ipc/control-protocol";
-import { loadAllParts, loadSavedEngines } from "../core/load-parts";
-import { RequestError } from "../../base/ipc/dispatch";
-import type { BackendApi, CoreDeps } from "../../base/ipc/port";
 import { findCaller } from "../../base/ipc/caller";
+import type { ControlClient } from "../../base/ipc/control-client";
+import { becomeViewerRequest, createFailure } from "../../base/ipc/control-protocol";
+import { RequestError } from "../../base/ipc/request-error";
+import type { BackendApi, CoreDeps } from "../../base/ipc/port";
+import { getUserFacingMessage } from "../../base/ipc/user-facing-error";
 import { unavailableKeyStorage } from "../../base/store/secrets";
+import { sendWithFiles } from "../attach/transfer-files";
 import type { CommandContext, CommandOutput } from "./context";
 import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 import { addMessages } from "./output";
 import { createPromptHandler } from "./prompts";
-import { connectToRunningCore, findServerOption } from "./remote-core";
-import { formatRunHeadline } from "./run-text";
-
-export { loadAllParts };
+import { connectToRunningCore, findServerOption, mayReachMore } from "./remote-core";
+import type { CoreRequest } from "./start-core";
 
 /** Returns the core that answers a command: a server's, that of the running app or `watch`, or a new one. */
 export async function openCore(
@@ -32,8 +25,6 @@ export async function openCore(
 ): Promise<BackendApi> {
   const { deps } = output;
   const server = findServerOption(command, options);
-  await (command.isBrief && server === "" ? loadSavedEngines(directory) : loadAllParts());
-  addMessages(output.language, catalogues[output.language]);
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   const coreDeps: CoreDeps = {
     userDataDirectory: directory,
@@ -66,15 +57,30 @@ export async function openCore(
       if (name === "question:raised" && findCaller()?.notify == null) handlePrompt(payload as UserPrompt);
     });
   };
-  if (server !== "") return attachCommand(coreDeps, server, answerPrompts);
-  if (access === "recover" || access === "plan" || access === "view") {
-    const running = await (access === "view" ? connectAsViewer(directory) : connectOrRefuse(directory));
-    if (running !== null) return running;
+  const request = { access, server, coreDeps, answerPrompts, isBrief: command.isBrief === true };
+  const running = server === "" ? await findRunningCore(request, options) : null;
+  if (running === null) return (await import("./start-core")).startCore(output, request);
+  const messages = await running.handle("catalogue:read", { language: output.language });
+  if (messages.ok) addMessages(output.language, messages.value);
+  else throw new RequestError("unavailable", messages.sentence);
+  return running;
+}
+
+/** Returns the app, `watch` or command that holds the journal, if it should answer this command. */
+function findRunningCore(request: CoreRequest, options: ParsedCliOptions): Promise<BackendApi | null> | null {
+  const directory = request.coreDeps.userDataDirectory;
+  switch (request.access) {
+    case "recover":
+    case "plan":
+      return connectOrRefuse(directory);
+    case "view":
+      return connectAsViewer(directory);
+    case "inspect":
+      return options["accept-host-key"] === undefined ? connectToInspect(request) : null;
+    case "read":
+    case "watch":
+      return null;
   }
-  const core = createCore(coreDeps);
-  answerPrompts(core);
-  if (access === "recover") await waitForRollback(output, core);
-  return access === "view" ? restrictToViewer(core, directory) : core;
 }
 
 async function connectOrRefuse(directory: string): Promise<ControlClient | null> {
@@ -94,32 +100,28 @@ async function connectAsViewer(directory: string): Promise<ControlClient | null>
   throw new RequestError("refused", reply.sentence);
 }
 
-/**
- * Waits for the automatic rollback of an interrupted recovery and prints its progress. Such a rollback starts whenever
- * this process locks the recovery journal, and the command must not exit halfway through it.
- */
-async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
-  let lastLine = "";
-  const stopListening = core.onEvent((name, payload) => {
-    const line = name === "run:changed" ? formatRunHeadline(translate, payload as RunRecord) : lastLine;
-    if (line !== lastLine) deps.err(line);
-    lastLine = line;
-  });
-  await core.resumed.finally(stopListening);
+/** Returns null unless the app or `watch` runs, is the same build, and is no worse placed to read the clusters. */
+async function connectToInspect({ coreDeps, answerPrompts }: CoreRequest): Promise<BackendApi | null> {
+  const running = await connectToRunningCore(coreDeps.userDataDirectory);
+  if (running === null || "code" in running) return null;
+  const [{ reply: greeting }, fleet] = await Promise.all([
+    running.send("hello"),
+    running.handle("fleet:read", undefined),
+  ]);
+  if (!greeting.ok || !fleet.ok || mayReachMore(fleet.value)) {
+    await running.close();
+    return null;
+  }
+  answerPrompts(running);
+  return {
+    ...running,
+    handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
+      (await sendWithFiles(running, coreDeps.shell, name, argument).catch(describeFileError)) as RequestReply<N>,
+  };
 }
 
-async function attachCommand(
-  deps: CoreDeps,
-  server: string,
-  answerPrompts: (core: BackendApi) => void,
-): Promise<BackendApi> {
-  const core = createAttachedCore(deps, parseServerAddress(server));
-  answerPrompts(core);
-  try {
-    await core.connect();
-    return core;
-  } catch (error) {
-    await core.close();
-    throw new RequestError("unavailable", describeAttachError(error));
-  }
+function describeFileError(error: unknown): ReturnType<typeof createFailure> {
+  const sentence = getUserFacingMessage(error);
+  if (sentence === null) throw error;
+  return createFailure("refused", sentence);
 }

@@ -11,6 +11,7 @@ import {
   readControlInfo,
 } from "../../base/ipc/control-client";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "./definition";
+import type { ClusterSummary } from "../../../contract/model/assessment";
 
 /**
  * How many times to try connecting to a running Evenkeel process. Retries are needed because that process locks the
@@ -66,4 +67,16 @@ export function findServerOption(
   { server, data }: ParsedCliOptions,
 ): string {
   return server ?? (access === "watch" || data !== undefined ? "" : (process.env.EVENKEEL_SERVER ?? ""));
+}
+
+/** Beyond this, logging in to every host again costs more than a second opinion is worth. */
+const maxClustersToRetry = 10;
+
+/** Returns true if a command should read these clusters itself. It may have a password or an agent that the running Evenkeel lacks. */
+export function mayReachMore(clusters: readonly ClusterSummary[], isUnread = isUnknownWithoutDelay): boolean {
+  return clusters.length === 0 || (clusters.some(isUnread) && clusters.length <= maxClustersToRetry);
+}
+
+export function isUnknownWithoutDelay({ level, pollDelayMs }: ClusterSummary): boolean {
+  return level === "unknown" && pollDelayMs === undefined;
 }

@@ -9,6 +9,7 @@ import { sendDueFences } from "./due-fences";
 import { formatOwnFault } from "./own-fault-text";
 import { findServerOption } from "./remote-core";
 import { formatNameList } from "../../../contract/logic/verdicts";
+import { showSlowRequests } from "./slow-requests";
 
 export async function runWithCore(
   output: CommandOutput,
@@ -40,7 +41,8 @@ export async function runWithCore(
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const { openCore } = await import("./open-core");
   const files: FileDialogPaths = { savePath: null, openPath: null };
-  const core = await openCore(output, command, options, directory, files).catch(explain);
+  const opened = await openCore(output, command, options, directory, files).catch(explain);
+  const core = command.access === "watch" || command.access === "view" ? opened : showSlowRequests(opened, output);
   const context = { ...output, core, directory, files, isAttached, promptsForSecrets: command.promptsForSecrets };
   try {
     // `watch` prints them as events.

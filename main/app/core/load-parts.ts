@@ -1,7 +1,7 @@
 // Loads the parts of the program that are imported on demand.
 import { systemClock } from "../../base/clock";
 import { loadEngines } from "../../engines/registry";
-import { readSavedClusters } from "./stores";
+import { readSavedClusters } from "./saved-clusters";
 
 /** A process that may run for long calls this at its start, because an upgrade may later replace the files. */
 export async function loadAllParts(): Promise<void> {

@@ -4,7 +4,6 @@ import { incidentRecordSchema } from "../../../contract/model/history/incident";
 import { noteSchema } from "../../../contract/model/note";
 import { reportComparisonBaselineSchema } from "../../../contract/model/history/report";
 import { importedHostSchema } from "../../../contract/model/hosts";
-import { clusterSchema, type Cluster } from "../../../contract/model/inventory";
 import { maintenanceSchema } from "../../../contract/model/maintenance";
 import { muteSchema } from "../../../contract/model/mutes";
 import { defaultPreferences, preferencesSchema, type Preferences } from "../../../contract/model/preferences";
@@ -12,7 +11,6 @@ import type { Clock } from "../../base/clock";
 import type { Stores } from "../../services";
 import { createActivityStore } from "../../base/store/activity";
 import { createClusterStatusHistoryStore } from "../../base/store/assessments";
-import { createCorruptFileTracker } from "../../base/store/corruption-log";
 import { createDebugLog } from "../../base/store/debug-log";
 import { findNewerFormat } from "../../base/store/directory-format";
 import { createEventHistoryStore } from "../../base/store/events";
@@ -21,15 +19,10 @@ import { createIncidentActivityStore } from "../../base/store/incident-activity"
 import { createJobRunStore } from "../../base/store/job-runs";
 import { createLogMemoryStore } from "../../base/store/log-memory";
 import { createMetricHistoryStore } from "../../base/store/metrics";
-import { openState, type RecordType, type StoredDocument } from "../../base/store/state";
+import type { RecordType, StoredDocument } from "../../base/store/state";
+import { openInventory } from "./saved-clusters";
 
 const debugLogMaxBytes = 5 * 2 ** 20;
-
-const inventoryType: RecordType<Cluster[]> = {
-  kind: "inventory",
-  schema: () => z.array(clusterSchema),
-  afterRepair: (clusters) => clusters.map(({ automatic: _withdrawn, canary: _removed, ...cluster }) => cluster),
-};
 
 const preferencesType: RecordType<Preferences> = {
   kind: "preferences",
@@ -44,11 +37,7 @@ export interface OpenStores extends Stores {
 
 /** Opens a data directory that has been migrated. Throws NewerFormatError, before any write, if a newer version has used it. */
 export function openStores(directory: string, clock: Clock, noticesChanged = (): void => undefined): OpenStores {
-  const newer = findNewerFormat(directory);
-  if (newer !== null) throw newer;
-  const corruptFiles = createCorruptFileTracker(directory, noticesChanged);
-  const options = { directory, nowMs: () => clock.nowMs(), noted: corruptFiles.note };
-  const state = openState({ ...options, notedNewer: corruptFiles.noteNewer });
+  const { corruptFiles, options, state, inventory } = openInventory(directory, clock, noticesChanged);
   const openList = <T>(kind: string, entry: z.ZodType<T>): StoredDocument<T[]> =>
     state.openDocument({ kind, schema: () => z.array(entry) }, []);
   const preferences = state.openDocument(preferencesType, defaultPreferences);
@@ -64,7 +53,7 @@ export function openStores(directory: string, clock: Clock, noticesChanged = ():
     corruptFiles,
     state,
     preferences,
-    inventory: state.openDocument(inventoryType, []),
+    inventory,
     hosts: openList("hosts", importedHostSchema),
     reported: openList("reported", reportComparisonBaselineSchema),
     incidents: openList("incidents", incidentRecordSchema),
@@ -86,16 +75,6 @@ export function openStores(directory: string, clock: Clock, noticesChanged = ():
       await historyDeps.database.close();
     },
   };
-}
-
-/** Reads the saved clusters for a caller that opens no core. */
-export function readSavedClusters(directory: string, clock: Clock): readonly Cluster[] {
-  const { inventory, state } = openStores(directory, clock);
-  try {
-    return inventory.read();
-  } finally {
-    state.close();
-  }
 }
 
 /**

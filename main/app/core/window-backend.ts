@@ -13,7 +13,7 @@ import { controlSocketInfoFile, parseJson } from "../../base/ipc/control-protoco
 import { type IpcRequestHandlers, RequestError, dispatchRequest } from "../../base/ipc/dispatch";
 import type { BackendApi, CoreDeps, CoreListener } from "../../base/ipc/port";
 import { unwrapReply } from "./attached-core";
-import { readSavedClusters } from "./stores";
+import { readSavedClusters } from "./saved-clusters";
 import { attachWindow } from "./attached-window";
 import { type ServerAddress, parseServerAddress } from "../attach/open-stream";
 import { attachSocketName, defaultAttachDirectory } from "../attach/tickets";

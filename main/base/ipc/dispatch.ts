@@ -6,22 +6,11 @@ import {
   type RequestInput,
 } from "../../../contract/ipc/channels";
 import { describeInvalidArgument } from "../../../contract/ipc/invalid-argument";
-import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { getUserFacingMessage } from "./user-facing-error";
+import { RequestError, type RequestErrorKind } from "./request-error";
 
-export type RequestErrorKind = "not-found" | "refused" | "unavailable";
-
-/** Thrown for a valid request that cannot be fulfilled. */
-export class RequestError extends Error {
-  readonly kind: RequestErrorKind;
-  readonly sentence: Message;
-  constructor(kind: RequestErrorKind, reason: Message) {
-    super(`${kind}: ${reason.code} ${JSON.stringify(reason.facts)}`);
-    this.name = "RequestError";
-    this.kind = kind;
-    this.sentence = reason;
-  }
-}
+export { RequestError, type RequestErrorKind };
 
 /** Maps each request name to its handler. A missing handler is a compile error. */
 export type IpcRequestHandlers = {

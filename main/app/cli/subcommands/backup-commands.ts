@@ -31,7 +31,7 @@ export const backupCommands: readonly CliCommandUsingBackend[] = [
     assumesOnlyCluster: true,
     options: [],
     examples: ["backups orders"],
-    access: "read",
+    access: "inspect",
     run: (context, [name = ""]) => showBackups(context, name),
   },
   {

@@ -23,6 +23,7 @@ export const clientCommands: readonly CliCommandUsingBackend[] = [
     options: [],
     examples: ["clients orders"],
     access: "read",
+    isBrief: true,
     promptsForSecrets: true,
     run: (context, [name = ""]) => showClientCheck(context, name),
   },

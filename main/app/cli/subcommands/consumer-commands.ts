@@ -14,7 +14,7 @@ export const consumerCommands: readonly CliCommandUsingBackend[] = [
     arguments: "<cluster> <group>",
     options: [],
     examples: ["offsets events billing"],
-    access: "read",
+    access: "inspect",
     promptsForSecrets: true,
     run: async (context, [cluster = "", group = ""]) => {
       const { translate, deps } = context;

@@ -19,7 +19,7 @@ export const recoveryReadinessCommand: CliCommandUsingBackend = {
   assumesOnlyCluster: true,
   options: ["verbose"],
   examples: ["readiness recoveries orders", "readiness recoveries orders --verbose"],
-  access: "read",
+  access: "inspect",
   promptsForSecrets: true,
   run: (context, [name = ""], { verbose }) => runDoctor(context, name, verbose === true),
 };

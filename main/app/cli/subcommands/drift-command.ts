@@ -10,7 +10,7 @@ export const driftCommand: CliCommandUsingBackend = {
   assumesOnlyCluster: true,
   options: [],
   examples: ["drift orders"],
-  access: "read",
+  access: "inspect",
   promptsForSecrets: true,
   run: async (context, [cluster = ""]) => {
     const { deps, translate } = context;

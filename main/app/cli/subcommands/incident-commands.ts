@@ -27,7 +27,7 @@ const listIncidentsCommand: CliCommandUsingBackend = {
   arguments: "[cluster]",
   options: ["since", "time-zone"],
   examples: ["incidents list orders --since 90d"],
-  access: "read",
+  access: "inspect",
   run: async (context, [name], options) => {
     const { language, deps } = context;
     const { translate, translateMessage, at, length } = createReportFormatter(
@@ -103,7 +103,7 @@ export const incidentCommands: readonly CliCommandUsingBackend[] = [
     arguments: "<incident>",
     options: ["out", "time-zone"],
     examples: ["incidents show last", "incidents show 20260412-022317-9f3a --out incident.html"],
-    access: "read",
+    access: "inspect",
     run: async (context, [id = ""], options) => {
       const { language, files } = context;
       const timeZone = parseTimeZone(options);

@@ -29,6 +29,7 @@ export const jobCommands: readonly CliCommandUsingBackend[] = [
     options: ["whole"],
     examples: ["jobs batch", "jobs batch nightly-billing"],
     access: "read",
+    isBrief: true,
     promptsForSecrets: true,
     run: (context, [name = "", search], { whole }) => (whole ? showWholeError : showJobs)(context, name, search),
   },

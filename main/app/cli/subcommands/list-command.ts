@@ -1,6 +1,6 @@
 import type { ClusterSummary } from "../../../../contract/model/assessment";
 import { systemClock } from "../../../base/clock";
-import { openStores } from "../../core/stores";
+import { openInventory } from "../../core/saved-clusters";
 import { sendCoreRequest, type CommandOutput } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { formatOwnFault } from "../own-fault-text";
@@ -15,7 +15,7 @@ export const listClustersCommand: CliCommandUsingBackend = {
   access: "read",
   runWithoutCore: (output, directory, _args, options) => {
     if (options["damage-seen"]) return null;
-    const { corruptFiles, inventory, state } = openStores(directory, systemClock);
+    const { corruptFiles, inventory, state } = openInventory(directory, systemClock);
     const clusters = inventory.read();
     state.close();
     for (const notice of corruptFiles.listUnacknowledged()) output.deps.err(formatOwnFault(output, notice));

@@ -28,7 +28,7 @@ export const activityCommand: CliCommandUsingBackend = {
   assumesOnlyCluster: true,
   options: ["since", "until", "time-zone", "whole", "thorough"],
   examples: ["activity orders --since 3h", "activity orders db-1 --since 9h --until 8h", "activity orders db-1"],
-  access: "read",
+  access: "inspect",
   run: (context, [name = "", member], options) => {
     if (member !== undefined && options.since === undefined && options.until === undefined)
       return showLoadNow(context, name, member, options);

@@ -24,7 +24,7 @@ export const logsCommand: CliCommandUsingBackend = {
   assumesOnlyCluster: true,
   options: ["since", "verbose", "whole"],
   examples: ["logs orders", "logs orders db-1 --since 2d"],
-  access: "read",
+  access: "inspect",
   run: async (context, [name = "", member], { since = "1h", verbose, whole }) => {
     const periodMs = parseDurationMs("--since", since, logMemoryMs / 86_400_000, "load/expected.period");
     const clusterId = await resolveClusterId(context, name);

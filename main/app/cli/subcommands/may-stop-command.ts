@@ -25,7 +25,7 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
   arguments: "<host>",
   options: [],
   examples: ["may-stop db-1 && ssh db-1 sudo reboot"],
-  access: "read",
+  access: "inspect",
   run: async (context, [node = ""]) => {
     const { deps, translate } = context;
     const fleet = await sendCoreRequest(context, "fleet:read", undefined);

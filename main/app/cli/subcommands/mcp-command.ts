@@ -9,7 +9,10 @@ export const mcpCommand: StandaloneCommand = {
   acceptsServer: true,
   run: async (output, _args, options) => {
     // The core is loaded now, because an upgrade may replace its files before the first call.
-    const [{ serveMcp }, { loadAllParts }] = await Promise.all([import("../mcp/mcp-server"), import("../open-core")]);
+    const [{ serveMcp }, { loadAllParts }] = await Promise.all([
+      import("../mcp/mcp-server"),
+      import("../../core/load-parts"),
+    ]);
     await loadAllParts();
     return serveMcp(output, options);
   },

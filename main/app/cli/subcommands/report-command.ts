@@ -121,7 +121,7 @@ export const reportCommand: CliCommandUsingBackend = {
     "report --month last --out fleet.pdf",
     "report --format json --out -",
   ],
-  access: "read",
+  access: "inspect",
   run: async (context, [name], options) => {
     const { deps, translate, language } = context;
     const format = parseFormat(options, reportFormatSchema.options);

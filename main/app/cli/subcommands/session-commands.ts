@@ -29,7 +29,7 @@ const listCommand: CliCommandUsingBackend = {
   arguments: "<cluster> <server>",
   options: ["idle", "filter"],
   examples: ["sessions orders db-1", "sessions orders db-1 --filter reporting"],
-  access: "read",
+  access: "inspect",
   promptsForSecrets: true,
   run: async (context, [cluster = "", member = ""], { idle: includesIdle, filter }) => {
     const { clusterId, name } = await fetchFreshAssessment(context, cluster);

@@ -41,7 +41,7 @@ export const showCommand: CliCommandUsingBackend = {
   arguments: "<cluster> [pattern]",
   options: ["topic"],
   examples: ["show orders", "show orders max_conn", "show events retention --topic clicks"],
-  access: "read",
+  access: "inspect",
   promptsForSecrets: true,
   run: async (context, [cluster = "", pattern = ""], { topic }) => {
     const { deps, translate } = context;

@@ -11,7 +11,7 @@ import type { CliCommandUsingBackend } from "../definition";
 import { addMessages } from "../output";
 import { formatOwnFault } from "../own-fault-text";
 import { readRuns } from "../read-runs";
-import { connectToRunningCore } from "../remote-core";
+import { connectToRunningCore, isUnknownWithoutDelay, mayReachMore } from "../remote-core";
 import { doesRunNeedAttention } from "../run-text";
 
 export interface PolledCluster {
@@ -32,9 +32,6 @@ type StatusPrinter = (
   all: readonly PolledCluster[],
   name: string | undefined,
 ) => Promise<number> | number;
-
-/** Beyond this, logging in to every host again costs more than a second opinion is worth. */
-const maxClustersToRetry = 10;
 
 /** Returns the two ways to run a command that prints clusters. They arrive ordered from most to least severe. */
 export function withClusterStatus(
@@ -79,15 +76,15 @@ async function fetchMessages(context: CommandContext, { clusters }: Status): Pro
   return sendCoreRequest(context, "catalogue:read", { language: context.language, prefixes });
 }
 
-/** This command may have a password or an agent that the running Evenkeel lacks. */
-function shouldPollHere({ clusters }: Status): boolean {
-  return clusters.length === 0 || (clusters.some(mayLackAccess) && clusters.length <= maxClustersToRetry);
-}
-
 /** A server that fell silent under load was readable until then, and a new poll would lack its last samples. */
-function mayLackAccess({ summary, assessment }: Status["clusters"][number]): boolean {
-  if (summary.level !== "unknown" || summary.pollDelayMs !== undefined) return false;
-  return assessment?.findings.some(({ code }) => code === "assess/LostUnderLoad") !== true;
+function shouldPollHere({ clusters }: Status): boolean {
+  const overloaded = clusters.filter(({ assessment }) =>
+    assessment?.findings.some(({ code }) => code === "assess/LostUnderLoad"),
+  );
+  return mayReachMore(
+    clusters.map(({ summary }) => summary),
+    (row) => isUnknownWithoutDelay(row) && !overloaded.some(({ summary }) => summary === row),
+  );
 }
 
 async function describeClusters(
