@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { cpus, loadavg, totalmem } from "node:os";
 import { currentBuild, ensureEarlierBuild, type Build } from "./earlier-build";
 import { benchFleet, fleetRecipes } from "./fleet/fleet";
@@ -8,6 +8,7 @@ import { benchLargeServers, largeServerRecipe } from "./large-server";
 import { benchPatchNight, patchNightRecipe } from "./patch-night";
 import { benchServerCost, serverCostRecipe } from "./server-cost";
 import { selectVerifySubjects } from "./verify/subjects";
+import { withSite, type Site } from "./waits/site";
 
 /** A quiet host's processes are read this seldom, so a shorter measurement could miss them. */
 const wholeRoundSeconds = 125;
@@ -66,6 +67,12 @@ const allBenchmarks: typeof usualBenchmarks = {
   "--readiness": () => benchReadiness(readNumberOption("--clusters", scale(12, 100))),
   "--fleet-status": () => benchFleetStatus(readNumberOption("--clusters", scale(12, 100)), listBuilds()),
   "--large-server": () => benchLargeServers(readNumberOption("--seconds", 65)),
+  "--waits": () =>
+    onWaitsSite(async (site) => (await import("./waits/commands")).benchCommands(site, listBuilds(), scale(1, 3))),
+  "--pages": () => onWaitsSite(async (site) => (await import("./waits/window")).benchPages(site, scale(1, 3))),
+  "--alerts": () =>
+    withSite("postgresql", 1, async (site) => (await import("./waits/alerts")).benchAlerts(site, scale(1, 5))),
+  "--failover": () => benchFailover(scale(1, 5)),
   "--patch-night": () => benchPatchNight(readNumberOption("--passes", 3)),
   "--server-cost": () => benchServerCost(listBuilds(), readNumberOption("--seconds", wholeRoundSeconds)),
 };
@@ -82,6 +89,27 @@ async function runBenchmarks(): Promise<void> {
   for (const option of selected) await allBenchmarks[option]?.();
   if (labCycles.length > 0)
     await benchLabCycles(labCycles, listBuilds(), readNumberOption("--seconds", wholeRoundSeconds));
+}
+
+function getWaitsRecipe(): string {
+  return hasOption("--cluster") ? (process.argv[process.argv.indexOf("--cluster") + 1] ?? "") : "postgresql";
+}
+
+function onWaitsSite(use: (site: Site) => Promise<void>): Promise<void> {
+  return withSite(getWaitsRecipe(), readNumberOption("--scale", 1), use);
+}
+
+/** The drill has the referee that knows when writes return, and whether any were lost. */
+function benchFailover(rounds: number): void {
+  const common = ["--rounds", String(rounds), "--lasts", "28", "--fencing"];
+  for (const words of [
+    ["postgresql", "patroni", "--fault", "leader-killed"],
+    ["postgresql", "patroni", "--fault", "host-rebooted"],
+    ["postgresql", "--fault", "host-rebooted", "--canary"],
+  ])
+    execFileSync(process.execPath, [...process.execArgv, "tools/drill/drill.ts", "faults", ...words, ...common], {
+      stdio: "inherit",
+    });
 }
 
 async function benchTabs(times: number): Promise<void> {
@@ -135,7 +163,8 @@ if (process.getuid?.() === 0 && !isInNetworkNamespace()) {
   // Nothing can be downloaded inside the namespace.
   await buildLabImages([
     ...[...labCycles, ...selectVerifySubjects(process.argv)].map(({ name }) => name),
-    ...(selected.includes("--cli") ? ["patroni"] : []),
+    ...(selected.includes("--cli") || selected.includes("--failover") ? ["patroni"] : []),
+    ...(hasOption("--cluster") ? [getWaitsRecipe()] : []),
     ...(selected.includes("--restore") ? ["postgresql-backups"] : []),
     ...(selected.includes("--fleet") ? fleetRecipes : []),
     ...(selected.includes("--readiness") || selected.includes("--fleet-status") ? readinessRecipes : []),
