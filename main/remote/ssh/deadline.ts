@@ -13,11 +13,14 @@ export function runWithDeadline<T>(
 ): Promise<T> {
   const controller = new AbortController();
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => {
-      const error = new SshError("deadline", node, { deadlineMs });
-      controller.abort(error);
-      reject(error);
-    }, leftMs);
+    const timer = setTimeout(
+      () => {
+        const error = new SshError("deadline", node, { deadlineMs });
+        controller.abort(error);
+        reject(error);
+      },
+      Math.max(0, leftMs),
+    );
     work(controller.signal)
       .then((value) => {
         if (controller.signal.aborted) discard(value);
