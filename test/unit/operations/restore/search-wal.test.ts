@@ -27,3 +27,28 @@ describe.skipIf(process.platform !== "linux")("loading a WAL segment for a searc
     expect([loaded.status, loaded.stderr, readdirSync(join(cwd, "wal"))]).toEqual([status, "", files]);
   });
 });
+
+describe.skipIf(process.platform !== "linux")("skipping the segments before a search's period", () => {
+  /** The first commit of segment N is N minutes past ten. */
+  const bisect = `. "$1"; since=$2 first_segment=0 last_segment=59
+load_segment() { :; }
+dump_segment() { printf 'rmgr: Transaction len (rec/tot): 34/34, tx: 7, desc: COMMIT 2027-01-08 10:%02d:00.1 UTC\\n' "$1"; }
+skip_earlier_segments; echo "$first_segment"`;
+
+  it.each([
+    ["09:00:00", 0],
+    ["10:20:30", 20],
+    ["10:45:30", 45],
+  ])("starts shortly before the segment that has %s", (time, wanted) => {
+    const cwd = mkdtempSync(join(tmpdir(), "evenkeel-wal-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const script = resolve("main/operations/restore/host/search-wal.sh");
+
+    const { stdout } = spawnSync("bash", ["--norc", "-c", bisect, "bash", script, `2027-01-08 ${time}`], {
+      cwd,
+      encoding: "utf8",
+    });
+
+    expect([`${wanted}\n`, `${wanted - 1}\n`]).toContain(stdout);
+  });
+});
