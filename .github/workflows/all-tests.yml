@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         # Each name but the first is a part of `npm run test:matrix`.
-        part: [all, long-runs, months, old-databases, old-jvm, older-programs, patches, systems, windows]
+        part: [all, long-runs, months, old-databases, old-jvm, older-programs, pages, patches, systems, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:

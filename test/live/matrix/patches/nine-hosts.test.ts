@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { refereeTargets } from "../../../tools/drill/referee/targets";
-import { checkLabRequirements } from "../../../tools/lab/start-lab";
-import { expectRefereeToAgree, openNight, sharedHosts, sharedTargets } from "./night";
+import { refereeTargets } from "../../../../tools/drill/referee/targets";
+import { checkLabRequirements } from "../../../../tools/lab/start-lab";
+import { expectRefereeToAgree, openNight, sharedHosts, sharedTargets } from "../../patch/night";
 
 const recipes = ["postgresql-sentinel", "mariadb", "kafka-combined"];
 const readBootId = "cat /proc/sys/kernel/random/boot_id";

@@ -1,11 +1,11 @@
 import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
-import { includesRole, requestRoles } from "../../contract/ipc/roles";
-import { defaultPreferences } from "../../contract/model/preferences";
-import { pickSharedPreferences } from "../../main/app/core/attached-window";
-import { clusterPages } from "../../renderer/state/route";
-import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
-import { platformOptions } from "../../tools/gallery/screenshots";
+import { includesRole, requestRoles } from "../../../../contract/ipc/roles";
+import { defaultPreferences } from "../../../../contract/model/preferences";
+import { pickSharedPreferences } from "../../../../main/app/core/attached-window";
+import { clusterPages } from "../../../../renderer/state/route";
+import { buildFrameUrl, withGallery } from "../../../../tools/gallery/open-gallery";
+import { platformOptions } from "../../../../tools/gallery/screenshots";
 
 const [down, healthy] = ["postgresql/primary-killed", "postgresql/healthy"];
 const tab = (clusterId: string, page: string) => ({ kind: "cluster", clusterId, page });
