@@ -15,7 +15,6 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     settings: {},
     messages: { en: {}, "zh-CN": {} },
     traits: {},
-    findings: {},
     totals: {},
     discovery: null,
     probes: () => ({}),
@@ -27,12 +26,13 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
         role: createMissingMetric(reason, null),
         figures: [],
       })),
-    health: [
-      {
-        code: "assess/EngineUnknown",
+    findings: {
+      "assess/EngineUnknown": {
+        level: "unknown",
+        consequences: [],
         find: () => [{ subject: { kind: "cluster" }, facts: { engine: id }, evidence: [], unconfirmedReason: reason }],
       },
-    ],
+    },
     balance: () => [],
     consistency: () => ({ witnesses: [], tables: [], maps: [] }),
     tolerance: () => [],

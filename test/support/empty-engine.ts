@@ -9,7 +9,6 @@ export const emptyEngineDefaults = {
   probes: () => ({}),
   snapshot: () => ({}),
   members: () => [],
-  health: [],
   balance: () => [],
   consistency: () => ({ witnesses: [], tables: [], maps: [] }),
   tolerance: () => [],

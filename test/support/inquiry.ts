@@ -1,7 +1,7 @@
 // Runs an engine's investigations on a recorded cluster, with the logs and responses that a test supplies.
 import { createMessage } from "../../contract/i18n/message";
-import { findInvestigation } from "../../main/engines/shared/investigate/declare";
 import { diagnose } from "../../main/monitor/investigate/diagnose";
+import { findInvestigation } from "../../main/monitor/investigate/find-investigation";
 import { parseLogLines } from "../../main/monitor/logs/explain-lines";
 import { parseProbeResponse } from "../../main/remote/probe/run-probes";
 

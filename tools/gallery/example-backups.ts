@@ -1,7 +1,8 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Backup, BackupStatus } from "../../contract/model/backups";
 import type { Finding } from "../../contract/model/health";
-import { backupRules } from "../../main/monitor/assess/backups";
+import { listRules } from "../../main/engines/api/findings";
+import { backupFindings } from "../../main/monitor/assess/backups";
 
 const hourMs = 3_600_000;
 
@@ -45,7 +46,7 @@ export function addExampleBackups(assessment: Assessment): Assessment {
       },
     };
   });
-  const findings = backupRules.flatMap((rule) =>
+  const findings = listRules(backupFindings).flatMap((rule) =>
     rule.find(sources).map(({ subject, facts }): Finding => ({
       code: rule.code,
       level: "watch",

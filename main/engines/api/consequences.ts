@@ -1,12 +1,8 @@
 import type { Consequence } from "../../../contract/model/consequence";
 import type { Finding } from "../../../contract/model/health";
-import { commonFindings } from "../shared/findings";
-import { collectConsequences, type DeclaredConsequences } from "./findings";
+import type { DeclaredConsequences } from "./findings";
 
 export type ConsequenceTable = Readonly<Record<string, DeclaredConsequences>>;
-
-/** For the findings that belong to no engine. */
-export const commonConsequences: ConsequenceTable = collectConsequences(commonFindings);
 
 export function lookUpConsequences(
   table: ConsequenceTable,

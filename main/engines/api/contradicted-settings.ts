@@ -2,7 +2,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Cluster, Member } from "../../../contract/model/inventory";
 import { quoteShellArgs } from "../../remote/ssh/quote";
-import type { HealthRule } from "./rules";
+import type { CommonFindingGroup } from "./findings";
 
 function describeContradiction({ name }: Cluster, { member, contradicted = {}, found = {} }: Member): Message["facts"] {
   const names = Object.keys(contradicted);
@@ -22,16 +22,18 @@ function listContradicted({ members }: Cluster): readonly Member[] {
   return members.filter(({ contradicted }) => contradicted !== undefined);
 }
 
-export const contradictedSettingsRule: HealthRule<Cluster> = {
-  code: "discover/SettingsContradicted",
-  level: "degraded",
-  find: (cluster) =>
-    listContradicted(cluster).map((one) => ({
-      subject: { kind: "member", member: one.member },
-      facts: describeContradiction(cluster, one),
-      evidence: [],
-    })),
-};
+export const contradictedSettingsFindings = {
+  "discover/SettingsContradicted": {
+    level: "degraded",
+    consequences: ["clients-refused on-failure"],
+    find: (cluster) =>
+      listContradicted(cluster).map((one) => ({
+        subject: { kind: "member", member: one.member },
+        facts: describeContradiction(cluster, one),
+        evidence: [],
+      })),
+  },
+} satisfies CommonFindingGroup<Cluster>;
 
 /** A plan also reads the files of members that it does not change, so any member's contradiction blocks it. */
 export function listContradictionBlockers(cluster: Cluster): readonly Message[] {

@@ -10,12 +10,11 @@ import type { TopologyLayout } from "../../../contract/model/topology";
 import type { RecoveryTrait, TraitTable } from "../../../contract/model/traits";
 import type { GreetingProtocol, Probes } from "../../remote/probe/probe";
 import { customStopStartCommandSettings } from "../shared/control/service-control";
-import { commonFindings } from "../shared/findings";
 import { commonTotals } from "../shared/load/totals";
 import type { TotalsTable } from "./totals";
 import type { EnginePreflightConfig } from "../shared/plans/preflight";
-import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
-import { dataDiffersRule, heedDataDifferences } from "../shared/verify/known-differences";
+import { declareVersionFindings, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
+import { dataDifferenceFindings, heedDataDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import { evaluateSettingCondition, isSettingCondition } from "../shared/settings/conditions";
 import type { HostActivity, ServerActivity } from "./activity";
@@ -26,9 +25,10 @@ import {
   collectConsequences,
   collectInvestigations,
   collectTraits,
-  joinRule,
-  mergeFindings,
+  appendFindings,
+  listRules,
   type FindingTable,
+  type HealthRule,
 } from "./findings";
 import type { EngineDiagnostics, InvestigationTable } from "./investigation";
 import type { EngineConsumers } from "./consumers";
@@ -40,22 +40,21 @@ import type { EngineBackups } from "./backups";
 import type { JobSource, RunArchive } from "./jobs";
 import type { ConsequenceTable } from "./consequences";
 import type { EngineLogs } from "./logs";
-import type { FindingRule, HealthRule } from "./rules";
 import type { Condition, PlanLookup, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 import type { EngineSafetyFacts } from "./safety";
 import { enforceSafetyRules, enforceTakeoverRule, addVerifiedTolerances } from "../shared/safety/enforce";
 import { addStartCheckPasses } from "../shared/start/peer-check/pass";
-import { createTakeoverRules } from "../shared/safety/takeover-findings";
+import { declareTakeoverFindings } from "../shared/safety/takeover-findings";
 import { rankTakeoverGroups } from "../shared/safety/candidate-ranking";
+import type { RebootInspection } from "./reboot";
+import { heedRefusedClients } from "../shared/prediction/refused-clients";
 
 export {
   createProcessDirectoryProbe,
   findConfigurationManager,
   moveToProcessDirectory,
 } from "../shared/control/configuration-manager";
-import type { RebootInspection } from "./reboot";
-import { heedRefusedClients } from "../shared/prediction/refused-clients";
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
 /**
@@ -68,8 +67,8 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
   readonly messages: Readonly<Record<Language, Catalogue>>;
   /** What the engine's roles, metrics and tables mean. Create it with `declareTraits`. */
   readonly traits: TraitTable;
-  /** The level, traits, consequences and checks of each finding. Create it with `declareFindings`. */
-  readonly findings: FindingTable<S>;
+  /** Each finding with its rule, level, consequences and checks, in the order in which they are reported. */
+  readonly findings: FindingTable<NoInfer<S>>;
   /**
    * Orders the clusters of a platform where no dependency does: lower ranks start first and stop last. The default is that
    * of a database. Engines that run jobs come after it, because their settings do not name the databases that the jobs use.
@@ -129,7 +128,6 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
   readonly provides?: string;
   /** Lists the names that other clusters' settings may use in place of this cluster's hosts, such as an HDFS nameservice. */
   aliases?(memberConfig: MemberConfig<F>): readonly string[];
-  readonly health: readonly FindingRule<S>[];
   /** Where the largest parts of its findings come from. `defineEngine` adds those of the common findings. */
   readonly totals: TotalsTable<NoInfer<S>>;
   /** What the checks of the findings need to know of the servers. Absent only for an engine that has no servers. */
@@ -210,7 +208,7 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
   evaluateCondition(snapshot: S, condition: Condition, lookUp?: PlanLookup): Message | null;
 }
 
-/** An engine as the rest of Evenkeel sees it, with the declarations of its findings joined in. */
+/** An engine as the rest of Evenkeel sees it, with its findings arranged for those who read them. */
 export interface Engine<F extends SettingFields, P extends Probes, S> extends Omit<
   EngineDefinition<F, P, S>,
   "findings"
@@ -264,15 +262,16 @@ export interface AnyEngine {
 export function defineEngine<const F extends SettingFields, P extends Probes, S>(
   engine: EngineDefinition<F, P, S>,
 ): AnyEngine {
-  const gated = joinFindings(addVersionChecks(addSafetyRules(addSessionConditions(addSettingChanges(engine)))));
+  const extended = addVersionChecks(addSafetyRules(addSessionConditions(addSettingChanges(engine))));
+  const gated = arrangeFindings(extended);
   return {
     id: engine.id,
     settings:
       "control" in engine.settings ? { ...engine.settings, ...customStopStartCommandSettings } : engine.settings,
     messages: engine.messages,
     discovery: engine.discovery,
-    findings: engine.health.map((rule) => rule.code),
-    declarations: engine.findings,
+    findings: listRules(engine.findings).map((rule) => rule.code),
+    declarations: extended.findings,
     logCodes: engine.logs?.patterns.map(({ code }) => code) ?? [],
     recoveries: engine.recoveries.map((recovery) => recovery.action),
     listRecoveryTraits: (action) => engine.recoveries.find((one) => one.action === action)?.traits ?? [],
@@ -280,17 +279,16 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
   };
 }
 
-function joinFindings<F extends SettingFields, P extends Probes, S>({
+function arrangeFindings<F extends SettingFields, P extends Probes, S>({
   findings,
   diagnostics,
   ...engine
 }: EngineDefinition<F, P, S>): Engine<F, P, S> {
-  const declared = mergeFindings<S>(commonFindings, findings);
   return {
     ...engine,
-    health: engine.health.map((rule) => joinRule(declared, rule)),
-    traits: { ...engine.traits, ...collectTraits(declared) },
-    consequences: collectConsequences(declared),
+    health: listRules(findings),
+    traits: { ...engine.traits, ...collectTraits(findings) },
+    consequences: collectConsequences(findings),
     totals: { ...commonTotals, ...engine.totals },
     // `findInvestigation` adds the checks of the common findings.
     ...(diagnostics && { diagnostics: { ...diagnostics, investigations: collectInvestigations(findings) } }),
@@ -337,11 +335,10 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(
   };
   return {
     ...engine,
-    health: [
-      ...engine.health,
-      ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot)),
-      dataDiffersRule,
-    ],
+    findings: appendFindings(engine.findings, {
+      ...declareTakeoverFindings((snapshot: S) => facts.listTakeoverGroups(snapshot)),
+      ...dataDifferenceFindings,
+    }),
     tolerance: (snapshot) => addVerifiedTolerances(facts.listTakeoverGroups(snapshot), engine.tolerance(snapshot)),
     failureImpact: (snapshot, ended) =>
       engine
@@ -361,7 +358,7 @@ function addVersionChecks<F extends SettingFields, P extends Probes, S>(
   if (versions === undefined) return engine;
   return {
     ...engine,
-    health: [...engine.health, createVersionRule(versions)],
+    findings: appendFindings(engine.findings, declareVersionFindings(versions)),
     recoveries: engine.recoveries.map((recovery) => addVersionChecksToRecovery(versions, recovery)),
   };
 }

@@ -11,7 +11,6 @@ import { assessCassandraConsistency } from "./views/consistency";
 import { cassandraDiagnostics } from "./diagnostics";
 import { cassandraDiscovery } from "./discovery";
 import { buildCassandraDiagram } from "./views/drawing";
-import { cassandraHealthRules } from "./health";
 import { cassandraLogs } from "./logs";
 import { readCassandraLoad } from "./views/load";
 import { listCassandraMembers } from "./views/members";
@@ -66,7 +65,6 @@ export const cassandra = defineEngine(
     limits: listCassandraLimits,
     members: listCassandraMembers,
     drawing: buildCassandraDiagram,
-    health: cassandraHealthRules,
     readLoad: readCassandraLoad,
     balance: assessCassandraBalance,
     consistency: assessCassandraConsistency,

@@ -15,10 +15,6 @@ import { findTransportAddress } from "./diagnostics/membership";
 import { searchDiscovery } from "./discovery";
 import { searchComparison } from "./drift";
 import { assessSearchFailureImpact } from "./failure-impact";
-import { availabilityRules } from "./health/availability";
-import { loadRules } from "./health/load";
-import { writeWaitRule } from "./health/write-waits";
-import { shardRules } from "./health/shards";
 import { searchLogs } from "./logs";
 import { createSearchProbes } from "./probes";
 import { getValue } from "./readings/response";
@@ -80,7 +76,6 @@ export const elasticsearch = defineEngine({
       const followers = nodes.filter((node) => node.node !== leader.node && isMasterEligible(node));
       return address === null ? [] : listLinksToLeader(followers, leader, address);
     }),
-  health: [...availabilityRules, ...shardRules, writeWaitRule, ...loadRules],
   listEndpoints: listHttpPorts,
   canary: searchCanary,
   diagnostics: searchDiagnostics,

@@ -9,7 +9,6 @@ import { computeEtcdBalance } from "./balance";
 import { assessEtcdConsistency } from "./consistency";
 import { etcdDiagnostics } from "./diagnostics";
 import { etcdDiscovery } from "./discovery";
-import { etcdHealthRules } from "./health";
 import { etcdLogs } from "./logs";
 import { listEtcdMembers } from "./members";
 import { listEtcdPeerLinks } from "./peer-links";
@@ -66,7 +65,6 @@ export const etcd = defineEngine(
     members: listEtcdMembers,
     peerLinks: listEtcdPeerLinks,
     aliases: ({ settings: { host, peerUrl } }) => [host, peerUrl.replace(/^\w+:\/\//, "")],
-    health: etcdHealthRules,
     balance: computeEtcdBalance,
     consistency: assessEtcdConsistency,
     comparison: () => etcdComparison,

@@ -11,7 +11,6 @@ import { listJobManagerPorts } from "./client-ports";
 import { flinkDiagnostics } from "./diagnostics";
 import { flinkDiscovery } from "./discovery";
 import { assessFlinkFailureImpact } from "./failure-impact";
-import { flinkHealthRules } from "./health";
 import { findFlinkJobSource } from "./job-runs";
 import { flinkLogs } from "./logs";
 import { buildFlinkDiagram, listFlinkMembers } from "./views/members";
@@ -57,7 +56,6 @@ export const flink = defineEngine(
     members: listFlinkMembers,
     drawing: buildFlinkDiagram,
     dependencies: listFlinkDependencies,
-    health: flinkHealthRules,
     dismissalSetting: "dismissedJobs",
     balance: assessFlinkBalance,
     consistency: assessFlinkConsistency,

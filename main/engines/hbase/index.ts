@@ -13,8 +13,6 @@ import { hbaseDiagnostics } from "./diagnostics";
 import { hbaseDiscovery } from "./discovery";
 import { hbaseComparison } from "./drift";
 import { assessHbaseFailureImpact } from "./failure-impact";
-import { daemonRules } from "./health/daemons";
-import { regionRules } from "./health/regions";
 import { hbaseLogs } from "./logs";
 import { createHbaseProbes } from "./probes";
 import { hbaseEvaluators } from "./recovery/conditions";
@@ -68,7 +66,6 @@ export const hbase = defineEngine({
     parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
   }),
   dependencies: listHbaseDependencies,
-  health: [...daemonRules, ...regionRules],
   balance: assessHbaseBalance,
   consistency: assessHbaseConsistency,
   comparison: () => hbaseComparison,

@@ -17,7 +17,6 @@ import { listNameNodePorts } from "./client-ports";
 import { hdfsDiagnostics } from "./diagnostics";
 import { hdfsDiscovery } from "./discovery";
 import { buildHdfsDiagram } from "./views/drawing";
-import { hdfsHealthRules } from "./health";
 import { hdfsLogs } from "./logs";
 import { listHdfsMembers } from "./views/members";
 import { hdfsAddressCheck } from "./own-addresses";
@@ -95,7 +94,6 @@ export const hdfs = defineEngine(
     // ZooKeeper only elects the active NameNode.
     survivesWithout: (snapshot, _service, ended) => !ended.has(findActiveNameNode(snapshot)?.member ?? ""),
     aliases: ({ settings: { nameservice } }) => (nameservice === "" ? [] : [nameservice]),
-    health: hdfsHealthRules,
     balance: assessHdfsBalance,
     moves: listRunningHdfsBalancerJobs,
     consistency: assessHdfsConsistency,

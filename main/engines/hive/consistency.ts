@@ -3,8 +3,7 @@ import { groupBy } from "../../../contract/logic/lists";
 import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { buildDetailTable } from "../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
-import { isFailed } from "./health";
-import { listOfKind, type Daemon, type HiveSnapshot, type TimedCompaction } from "./snapshot";
+import { isFailed, listOfKind, type Daemon, type HiveSnapshot, type TimedCompaction } from "./snapshot";
 import { readRequest } from "./metrics";
 
 export function assessHiveConsistency(snapshot: HiveSnapshot): ClusterConsistencyReport {

@@ -7,11 +7,10 @@ import { checkExit } from "../shared/investigate/check-exit";
 import { checkLinks, type Link } from "../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../shared/investigate/check-logs";
 import { listExitChecks } from "../shared/process/exit-checks";
-import { isFailed } from "./health";
 import { knownErrors } from "./logs";
 import { parseOldestTransaction } from "./readings";
 import { buildThriftCall, findDatabase, type DaemonKind, type hiveSettings } from "./settings";
-import { findDaemon, isAddressOf, isServing, listOfKind, type Daemon, type HiveSnapshot } from "./snapshot";
+import { isFailed, findDaemon, isAddressOf, isServing, listOfKind, type Daemon, type HiveSnapshot } from "./snapshot";
 
 type HiveInquiry = Inquiry<HiveSnapshot>;
 

@@ -11,7 +11,6 @@ import { listHivePorts } from "./client-ports";
 import { hiveDiagnostics } from "./diagnostics";
 import { hiveDiscovery } from "./discovery";
 import { hiveComparison } from "./drift";
-import { hiveRules } from "./health";
 import { hiveLogs } from "./logs";
 import { createHiveProbes, getValue } from "./probes";
 import { hiveEvaluators, restartDaemon, rollingRestart, startCluster, stopCluster } from "./recoveries";
@@ -56,7 +55,6 @@ export const hive = defineEngine({
     parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
   }),
   dependencies: listHiveDependencies,
-  health: hiveRules,
   dismissalSetting: "dismissedFindings",
   balance: assessHiveBalance,
   consistency: assessHiveConsistency,

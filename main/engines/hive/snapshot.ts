@@ -169,3 +169,6 @@ export function checkInService(daemon: Daemon) {
     ? null
     : createMessage("hive/not-registered", { member });
 }
+
+/** `attempted`, which Hive 4 calls `did not initiate`, follows repeated failures. */
+export const isFailed = ({ state }: TimedCompaction): boolean => /^(?:failed|attempted|did not initiate)$/.test(state);

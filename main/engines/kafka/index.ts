@@ -11,7 +11,6 @@ import { assessKafkaConsistency } from "./views/consistency";
 import { kafkaDiagnostics } from "./diagnostics";
 import { kafkaDiscovery } from "./discovery";
 import { buildKafkaDiagram } from "./views/drawing";
-import { kafkaHealthRules } from "./health";
 import { kafkaLogs } from "./logs";
 import { readGroup } from "./consumers/read-group";
 import { listMoves, planReset, resetConditionChecks } from "./consumers/reset-offsets";
@@ -77,7 +76,6 @@ export const kafka = defineEngine(
     dependencies: ({ settings }) => (settings.usesZooKeeper ? { zookeeper: settings.zooKeepers } : {}),
     // Without ZooKeeper the brokers keep their partitions, but nothing replaces one that fails.
     survivesWithout: (_snapshot, _service, ended) => ended.size === 0,
-    health: kafkaHealthRules,
     consumers: { readGroup, listMoves, planReset },
     readLoad: readKafkaLoad,
     balance: assessKafkaBalance,

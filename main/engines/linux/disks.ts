@@ -1,5 +1,5 @@
 import type { DiskSpace } from "../../../contract/model/disk";
-import { isBootPartition } from "./health";
+import { isBootPartition } from "./findings";
 import type { FileSystem } from "./probes";
 
 /** Boot partitions are excluded, because a nearly full `/boot` that never grows would hide the disks that are filling up. */

@@ -5,7 +5,6 @@ import { listFigures } from "../shared/views/metric-table";
 import { createMissingMetric } from "../shared/views/metric-values";
 import { findings } from "./findings";
 import { totals } from "./totals";
-import { linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { linuxProbes } from "./probes";
@@ -41,7 +40,6 @@ export const linuxEngine = defineEngine({
       cpuCount: pulse.kind === "value" ? pulse.value.cpuCount : null,
       programs,
     })),
-  health: linuxHealthRules,
   balance: () => [],
   consistency: () => ({ witnesses: [], tables: [], maps: [] }),
   tolerance: () => [],

@@ -14,7 +14,6 @@ import { checkMysqlConsistency } from "./views/consistency";
 import { mysqlDiagnostics } from "./diagnostics";
 import { mysqlDiscovery } from "./discovery";
 import { assessMysqlFailureImpact } from "./failure-impact";
-import { mysqlHealthRules } from "./health";
 import { mysqlLogs } from "./logs";
 import { mysqlSessions } from "./activity/live-sessions";
 import { readMysqlLoad } from "./views/load";
@@ -22,7 +21,7 @@ import { listMysqlMembers } from "./views/members";
 import { createMysqlProbes } from "./readings/probes";
 import { mysqlComparison } from "./verify";
 import { clusterConditionChecks } from "./clustered/conditions";
-import { mysqlCanary } from "./canary/index";
+import { mysqlCanary } from "./canary";
 import canaryEn from "./canary/messages.en.json";
 import canaryZhCN from "./canary/messages.zh-CN.json";
 import clusteredEn from "./clustered/messages.en.json";
@@ -35,7 +34,7 @@ import { willStartReadOnly } from "./recovery/saved-role";
 import { buildMysqlSnapshot, listReplicationLinks } from "./snapshot";
 import { computeMysqlTolerance } from "./tolerance";
 import { mysqlVersions } from "./versions";
-import { mysqlRecoveries } from "./recovery/index";
+import { mysqlRecoveries } from "./recovery";
 import { mysqlSafety } from "./safety/facts";
 import { listMysqlReplicaPositions } from "./replica-positions";
 import { listMysqlPositions } from "./data-positions";
@@ -83,7 +82,6 @@ export const mysql = defineEngine(
         peerLinks: listReplicationLinks,
         canary: mysqlCanary,
         versions: mysqlVersions,
-        health: mysqlHealthRules,
         hasShapes: true,
         listPositions: listMysqlPositions,
         listReplicaPositions: listMysqlReplicaPositions,

@@ -3,6 +3,7 @@ import type { RecoveryOptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { RecoveryTrait } from "../../../contract/model/traits";
+import type { CommonFindingGroup } from "../api/findings";
 
 /**
  * An inclusive range of versions. Each bound covers all of its sub-versions: `["3.4", "3.6"]` contains 3.6.12, and
@@ -83,19 +84,22 @@ export function listVersionBlockers<S>(support: EngineVersionPolicy<S>, snapshot
 }
 
 /**
- * Creates the health rule that reports server versions that Evenkeel cannot monitor. A version that can be monitored is
+ * Declares the finding about server versions that Evenkeel cannot monitor. A version that can be monitored is
  * not reported, even if Evenkeel cannot run recoveries on it.
  */
-export function createVersionRule<S>(support: EngineVersionPolicy<S>) {
+export function declareVersionFindings<S>(support: EngineVersionPolicy<S>) {
   return {
-    code: "discover/VersionUnsupported",
-    find: (snapshot: S) =>
-      findOutOfRange(support, snapshot, "reads").map(({ facts, evidence }) => ({
-        subject: { kind: "object", object: `${facts.product} ${facts.version}`, member: facts.members } as const,
-        facts,
-        evidence,
-      })),
-  } as const;
+    "discover/VersionUnsupported": {
+      level: "watch",
+      consequences: [],
+      find: (snapshot: S) =>
+        findOutOfRange(support, snapshot, "reads").map(({ facts, evidence }) => ({
+          subject: { kind: "object", object: `${facts.product} ${facts.version}`, member: facts.members } as const,
+          facts,
+          evidence,
+        })),
+    },
+  } satisfies CommonFindingGroup<S>;
 }
 
 interface GatedRecovery<S> {

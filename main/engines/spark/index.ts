@@ -9,10 +9,8 @@ import { daemonMessages } from "../shared/daemons/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { listMasterPorts } from "./client-ports";
 import { sparkDiagnostics } from "./diagnostics";
-import { sparkDiscovery } from "./discovery/index";
+import { sparkDiscovery } from "./discovery";
 import { sparkComparison } from "./drift";
-import { applicationRules } from "./health/applications";
-import { clusterRules } from "./health/cluster";
 import { findHistoryArchive } from "./job-runs/history";
 import { findSparkJobSource } from "./job-runs/source";
 import { sparkLogs } from "./logs";
@@ -63,7 +61,6 @@ export const spark = defineEngine({
     parts: groupDaemonsByKind(serviceNames, members).filter((part) => part.members.length > 0),
   }),
   dependencies: listSparkDependencies,
-  health: [...clusterRules, ...applicationRules],
   balance: assessSparkBalance,
   consistency: assessSparkConsistency,
   comparison: () => sparkComparison,

@@ -13,7 +13,6 @@ import { listResourceManagerPorts } from "./client-ports";
 import { yarnDiagnostics } from "./diagnostics";
 import { yarnDiscovery } from "./discovery";
 import { buildYarnDiagram } from "./drawing";
-import { yarnHealthRules } from "./health";
 import { assessYarnFailureImpact } from "./failure-impact";
 import { findYarnJobSource } from "./job-source";
 import { yarnLogs } from "./logs";
@@ -81,7 +80,6 @@ export const yarn = defineEngine(
     drawing: buildYarnDiagram,
     dependencies: () => ({ zookeeper: "", hdfs: "" }),
     survivesWithout: (snapshot, service) => service === "zookeeper" && !usesZooKeeper(snapshot),
-    health: yarnHealthRules,
     balance: assessYarnBalance,
     consistency: assessYarnConsistency,
     comparison: () => yarnComparison,

@@ -10,7 +10,6 @@ import { assessZookeeperBalance } from "./balance";
 import { assessZookeeperConsistency } from "./consistency";
 import { zookeeperDiagnostics } from "./diagnostics";
 import { zookeeperDiscovery } from "./discovery";
-import { zookeeperHealthRules } from "./health";
 import { zookeeperLogs } from "./logs";
 import { listZookeeperMembers } from "./members";
 import { listZookeeperPeerLinks } from "./peer-links";
@@ -64,7 +63,6 @@ export const zookeeper = defineEngine(
     members: listZookeeperMembers,
     peerLinks: listZookeeperPeerLinks,
     aliases: ({ settings: { host, quorumAddress } }) => [host, quorumAddress],
-    health: zookeeperHealthRules,
     balance: assessZookeeperBalance,
     consistency: assessZookeeperConsistency,
     comparison: () => zookeeperComparison,

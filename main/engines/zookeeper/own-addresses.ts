@@ -1,4 +1,4 @@
-import type { FindingRule } from "../api/rules";
+import type { FindingGroup } from "../api/findings";
 import { isForeignAddress, isIpv4Address } from "../shared/advertised-addresses/foreign-address";
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
 import type { ZookeeperProbes } from "./probes";
@@ -20,24 +20,28 @@ export const zookeeperAddressCheck: AddressCheckAdapter<typeof zookeeperSettings
  * Reports a server that knows a peer by an IP address that the peer's host does not have. If no other server lists the
  * peer at an address of that host, the address is taken to be the peer's NAT address.
  */
-export const peerAddressOutdatedRule: FindingRule<EnsembleSnapshot> = {
-  code: "zookeeper/PeerAddressOutdated",
-  find: ({ servers }) =>
-    servers.flatMap((peer) => {
-      const { hostAddresses, serverId, memberConfig } = peer;
-      if (hostAddresses?.kind !== "value") return [];
-      const entries = servers.flatMap(({ member, list }) => {
-        const entry = list.kind === "value" ? list.value.servers.find(({ id }) => id === serverId) : undefined;
-        return entry === undefined || member === peer.member ? [] : [{ member, list, address: entry.host }];
-      });
-      const current = entries.find(({ address }) => hostAddresses.value.includes(address))?.address;
-      if (current === undefined) return [];
-      return entries
-        .filter(({ address }) => isForeignAddress(address, hostAddresses, memberConfig.settings.control))
-        .map(({ member, list, address }) => ({
-          subject: { kind: "object", object: `server.${serverId}`, member } as const,
-          facts: { member, peer: peer.member, line: `server.${serverId}`, address, current },
-          evidence: [list.evidence.id, hostAddresses.evidence.id],
-        }));
-    }),
-};
+export const peerAddressOutdatedFindings = {
+  "zookeeper/PeerAddressOutdated": {
+    level: "watch",
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
+    find: ({ servers }) =>
+      servers.flatMap((peer) => {
+        const { hostAddresses, serverId, memberConfig } = peer;
+        if (hostAddresses?.kind !== "value") return [];
+        const entries = servers.flatMap(({ member, list }) => {
+          const entry = list.kind === "value" ? list.value.servers.find(({ id }) => id === serverId) : undefined;
+          return entry === undefined || member === peer.member ? [] : [{ member, list, address: entry.host }];
+        });
+        const current = entries.find(({ address }) => hostAddresses.value.includes(address))?.address;
+        if (current === undefined) return [];
+        return entries
+          .filter(({ address }) => isForeignAddress(address, hostAddresses, memberConfig.settings.control))
+          .map(({ member, list, address }) => ({
+            subject: { kind: "object", object: `server.${serverId}`, member } as const,
+            facts: { member, peer: peer.member, line: `server.${serverId}`, address, current },
+            evidence: [list.evidence.id, hostAddresses.evidence.id],
+          }));
+      }),
+  },
+} satisfies FindingGroup<"zookeeper", EnsembleSnapshot>;

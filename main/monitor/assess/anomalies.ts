@@ -1,6 +1,7 @@
 import type { AffectedResource } from "../../../contract/model/health";
 import type { MessageParam } from "../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
+import type { DetectedProblem } from "../../engines/api/rules";
 import {
   exceedsBaseline,
   computeMedian,
@@ -192,8 +193,21 @@ function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: Affecte
  * Health rules that report unusually high metrics. They raise only a warning (level `watch`), because an unusual value
  * is not a failure.
  */
-export const anomalyRules: readonly HealthRule<AnomaliesByScope>[] = [
-  { code: "assess/OddTogether", level: "watch", explains: ["assess/OddFigure"], find: ({ together }) => together },
-  { code: "assess/OddFigure", level: "watch", find: ({ alone }) => alone },
-  { code: "assess/LevelShifted", level: "watch", find: ({ shifted = [] }) => shifted },
-];
+export const anomalyFindings = {
+  "assess/OddTogether": {
+    level: "watch",
+    consequences: [],
+    explains: ["assess/OddFigure"],
+    find: ({ together }) => together,
+  },
+  "assess/OddFigure": {
+    level: "watch",
+    consequences: [],
+    find: ({ alone }) => alone,
+  },
+  "assess/LevelShifted": {
+    level: "watch",
+    consequences: [],
+    find: ({ shifted = [] }) => shifted,
+  },
+} satisfies CommonFindingGroup<AnomaliesByScope>;

@@ -18,7 +18,8 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import type { RecoveryActionAvailability } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import type { ConfirmedOrSuspectedProblem, HealthRule } from "../../engines/api/rules";
+import { type HealthRule, listRules } from "../../engines/api/findings";
+import type { ConfirmedOrSuspectedProblem } from "../../engines/api/rules";
 import type { Engine } from "../../engines/api/engine";
 import type { PolledJobs } from "../../engines/api/jobs";
 import type { EngineMember, MemberProbeResults, SettingFields } from "../../engines/api/member";
@@ -26,23 +27,24 @@ import { redactAll } from "../../../contract/logic/redact";
 import { lookUpConsequences } from "../../engines/api/consequences";
 import { addRoleTraits } from "../../engines/api/traits";
 import type { Probes } from "../../remote/probe/probe";
-import { contradictedSettingsRule } from "../../engines/api/contradicted-settings";
+import { contradictedSettingsFindings } from "../../engines/api/contradicted-settings";
 import { quoteShellArgs } from "../../remote/ssh/quote";
-import { activityRules, applyClientRates, type JudgedServer } from "./activity/findings";
+import { activityFindings, applyClientRates, type JudgedServer } from "./activity/findings";
 import { addRecordedParts } from "./activity/parts";
-import { assessLimits, limitRules } from "./limits/assess-limits";
+import { commonTraits, commonConsequences } from "./common-findings";
+import { assessLimits, limitFindings } from "./limits/assess-limits";
 import { findLimits } from "../../../contract/logic/thresholds";
-import { backupRules } from "./backups";
+import { backupFindings } from "./backups";
 import { listClientCheckFindings } from "./client-check";
-import { certificateRules } from "./certificates";
+import { certificateFindings } from "./certificates";
 import { buildDiskSeriesId } from "../../../contract/logic/disks";
-import { addDiskGrowth, capacityRules, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
-import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
-import { disagreementRules, trackUnexplainedDisagreements } from "./disagreements";
+import { addDiskGrowth, capacityFindings, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
+import { anomalyFindings, detectAnomalies, type AnomalyHistory } from "./anomalies";
+import { disagreementFindings, trackUnexplainedDisagreements } from "./disagreements";
 import { trackDataTransferProgress } from "./move-progress";
 import { adviseClusterStart } from "./full-stop";
-import { lostRedundancyRules } from "./readiness";
-import { findThroughputDrops, throughputRules } from "./throughput-drops";
+import { lostRedundancyFindings } from "./readiness";
+import { findThroughputDrops, throughputFindings } from "./throughput-drops";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import type { ThresholdSetting } from "../../../contract/model/thresholds";
 import type { TraitTable } from "../../../contract/model/traits";
@@ -132,7 +134,8 @@ export function assessPoll<
   const hostEntries = host.members(hosts);
   const entries = applyClientRates(input.entries ?? engine.members(snapshot), input.activity ?? []);
   const nodeByMember = new Map(entries.map(({ member, node }) => [member, node]));
-  const traits = { ...host.traits, ...engine.traits };
+  const traits = { ...commonTraits, ...host.traits, ...engine.traits };
+  const consequences = { ...commonConsequences, ...host.consequences, ...engine.consequences };
   const metrics = { traits, members: entries, nodes: hostEntries, evidence: input.evidence };
   const { past } = input;
   const thresholds = { settings: input.thresholds ?? [], clusterId: cluster.clusterId };
@@ -144,34 +147,32 @@ export function assessPoll<
   });
   const ruleFindings = [
     ...evaluateRules(engine.health, snapshot, thresholds),
-    ...evaluateRules(limitRules, limits, thresholds),
-    ...evaluateRules(activityRules, input.activity ?? []),
-    ...evaluateRules(certificateRules, input.members),
-    ...evaluateRules([contradictedSettingsRule], cluster),
+    ...evaluateRules(listRules(limitFindings), limits, thresholds),
+    ...evaluateRules(listRules(activityFindings), input.activity ?? []),
+    ...evaluateRules(listRules(certificateFindings), input.members),
+    ...evaluateRules(listRules(contradictedSettingsFindings), cluster),
     ...evaluateRules(host.health, hosts, thresholds),
-    ...(past === undefined ? [] : evaluateRules(capacityRules, { shown: metrics, days: past.days })),
+    ...(past === undefined ? [] : evaluateRules(listRules(capacityFindings), { shown: metrics, days: past.days })),
   ];
   const unhealthyHosts = findUnhealthyHosts(ruleFindings, nodeByMember);
-  const anomalyFindings =
-    past === undefined ? [] : evaluateRules(anomalyRules, detectAnomalies(metrics, past, unhealthyHosts));
+  const anomalies =
+    past === undefined ? [] : evaluateRules(listRules(anomalyFindings), detectAnomalies(metrics, past, unhealthyHosts));
   // Check for throughput drops only if all hosts are healthy, because a known problem already explains lower traffic.
   const drops =
     past === undefined || unhealthyHosts.size > 0
       ? []
-      : evaluateRules(throughputRules, findThroughputDrops(metrics, past));
+      : evaluateRules(listRules(throughputFindings), findThroughputDrops(metrics, past));
   const failureImpacts = [...engine.failureImpact(snapshot, new Set())];
   const days = past?.days.get(buildSeriesId({ kind: "no-successor" })) ?? [];
   const readinessFindings =
     unhealthyHosts.size > 0
       ? []
-      : evaluateRules(lostRedundancyRules, { now: failureImpacts, before: input.previous?.ifGone ?? [], days });
-  const detected = [
-    ...ruleFindings,
-    ...anomalyFindings,
-    ...drops,
-    ...readinessFindings,
-    ...(input.sharedFindings ?? []),
-  ];
+      : evaluateRules(listRules(lostRedundancyFindings), {
+          now: failureImpacts,
+          before: input.previous?.ifGone ?? [],
+          days,
+        });
+  const detected = [...ruleFindings, ...anomalies, ...drops, ...readinessFindings, ...(input.sharedFindings ?? [])];
   const consistency = engine.consistency(snapshot);
   const checks =
     detected.length > 0
@@ -183,14 +184,12 @@ export function assessPoll<
   const declare = (finding: Finding): Finding => ({
     ...addClusterName(addParts(finding), cluster, engine.health),
     traits: [...(traits[finding.code] ?? []), ...(finding.traits ?? [])],
-    consequences:
-      finding.consequences ??
-      lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
+    consequences: finding.consequences ?? lookUpConsequences(consequences, finding),
   });
   const reported = [
     ...detected,
-    ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
-    ...evaluateRules(backupRules, input.backups ?? []),
+    ...evaluateRules(listRules(disagreementFindings), { checks, takenAt, isOneShot: input.isOneShot }),
+    ...evaluateRules(listRules(backupFindings), input.backups ?? []),
     ...(input.jobs?.findings ?? []),
     ...(input.setupFindings ?? []),
     ...(lostWork?.findings ?? []),
@@ -246,7 +245,7 @@ export function assessPoll<
   const cutOff = entries.filter(({ node }) => input.reachedByPeers?.includes(node)).map(({ member }) => member);
   return {
     assessment: Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment,
-    causeRules: findings.length === 0 ? [] : [...engine.health, ...host.health, ...anomalyRules],
+    causeRules: findings.length === 0 ? [] : [...engine.health, ...host.health, ...listRules(anomalyFindings)],
     isUpstreamLost: input.isUpstreamLost === true,
     heardLeader: findHeardLeader(engine, snapshot, cutOff),
     staleAfter: input.staleAfter,

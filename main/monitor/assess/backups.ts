@@ -7,22 +7,18 @@ import {
   overdueIntervals,
 } from "../../../contract/logic/backups";
 import type { Backup, BackupReading, BackupSource, BackupStatus } from "../../../contract/model/backups";
-import type { DetectedProblem, HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
+import type { DetectedProblem, FindingRule } from "../../engines/api/rules";
 import type { BackupCopy } from "../../../contract/model/restore";
 
 type Facts = Readonly<Record<string, MessageParam>>;
-type BackupRule = HealthRule<readonly BackupStatus[]>;
+type BackupRule = FindingRule<readonly BackupStatus[]>;
 
 /** Below this size, halving is ordinary. */
 const minComparedBytes = 2 ** 20;
 
-/** No finding about backups is worse than `watch`, because the higher levels say that the service is affected. */
-function createRule(name: string, find: (status: BackupStatus) => Facts | undefined): BackupRule {
-  return {
-    code: `backup/${name}`,
-    level: "watch",
-    find: (statuses: readonly BackupStatus[]) => statuses.flatMap((status) => describeProblem(status, find(status))),
-  };
+function createRule(find: (status: BackupStatus) => Facts | undefined): BackupRule {
+  return (statuses: readonly BackupStatus[]) => statuses.flatMap((status) => describeProblem(status, find(status)));
 }
 
 function describeProblem({ source, evidence }: BackupStatus, facts: Facts | undefined): readonly DetectedProblem[] {
@@ -37,11 +33,8 @@ function describeProblem({ source, evidence }: BackupStatus, facts: Facts | unde
   ];
 }
 
-function createReadingRule(
-  name: string,
-  find: (reading: BackupReading, source: BackupSource) => Facts | undefined,
-): BackupRule {
-  return createRule(name, ({ reading, source }) => (reading === null ? undefined : find(reading, source)));
+function createReadingRule(find: (reading: BackupReading, source: BackupSource) => Facts | undefined): BackupRule {
+  return createRule(({ reading, source }) => (reading === null ? undefined : find(reading, source)));
 }
 
 /** Lists the backups of the latest run that no later success has replaced. */
@@ -55,66 +48,133 @@ function listCurrent({ backups }: BackupReading, source: BackupSource): readonly
   return ended.filter((one, index) => !ended.slice(0, index).some((later) => replaces(later, one)));
 }
 
-function createStateRule(name: string, state: Backup["state"]): BackupRule {
-  return createReadingRule(name, (reading, source) => {
+function createStateRule(state: Backup["state"]): BackupRule {
+  return createReadingRule((reading, source) => {
     const backup = listCurrent(reading, source).find((one) => one.state === state);
     return backup && { label: backup.label, at: backup.at, error: backup.detail };
   });
 }
 
 /** Sources may share the work, so a gap is one of all sources together. It is reported once, for the first. */
-const gapRule: BackupRule = {
-  code: "backup/PartsMissing",
-  level: "watch",
-  find: (statuses: readonly BackupStatus[]) => {
-    const filled = statuses.filter(({ reading }) => findLastSuccess(reading) !== undefined);
-    const gap = findCoverageGap(filled.map(({ reading }) => reading?.coverage));
-    return filled.slice(0, 1).flatMap((status) => describeProblem(status, gap));
-  },
-};
+function findMissingParts(statuses: readonly BackupStatus[]): readonly DetectedProblem[] {
+  const filled = statuses.filter(({ reading }) => findLastSuccess(reading) !== undefined);
+  const gap = findCoverageGap(filled.map(({ reading }) => reading?.coverage));
+  return filled.slice(0, 1).flatMap((status) => describeProblem(status, gap));
+}
 
 function describeTest({ problem, copyNode, source }: BackupCopy): Facts {
   return { ...problem?.facts, reason: problem?.code ?? "", copyNode, name: source };
 }
 
-export const backupRules: readonly BackupRule[] = [
-  gapRule,
-  createRule("RestoreTestFailed", ({ tests }) =>
-    tests?.last?.state === "failed" ? describeTest(tests.last) : undefined,
-  ),
-  createRule("RestoreTestOverdue", ({ tests }) => {
-    if (tests?.isOverdue !== true) return undefined;
-    return tests.notRun === undefined ? { reason: "restore/none-ended" } : describeTest(tests.notRun);
-  }),
-  createRule("Unreadable", ({ problem }) => (problem === null ? undefined : {})),
-  createReadingRule("NoneUsable", (reading) => (findLastSuccess(reading) === undefined ? {} : undefined)),
-  createReadingRule("Overdue", (reading, { everyMs }) => {
-    const at = findLastSuccess(reading)?.at;
-    return at !== undefined && reading.readAt - at > everyMs * overdueIntervals ? { at, everyMs } : undefined;
-  }),
-  createStateRule("Failed", "failed"),
-  createStateRule("Truncated", "truncated"),
-  createStateRule("ChainBroken", "broken"),
-  createStateRule("OtherCluster", "foreign"),
-  createStateRule("OtherTimeline", "diverged"),
-  createReadingRule("LogGap", ({ missingLog }) => (missingLog === null ? undefined : { missing: missingLog })),
-  createReadingRule("StrayTimeline", ({ strayTimeline }) =>
-    strayTimeline === null ? undefined : { timeline: strayTimeline },
-  ),
-  createReadingRule("OnFormerPrimary", ({ unscheduledLeader, scheduledOn }) =>
-    unscheduledLeader === null ? undefined : { leader: unscheduledLeader, nodes: scheduledOn.join(", ") },
-  ),
-  createReadingRule("Shrunk", ({ backups }, source) => {
-    const [last, ...earlier] = backups.filter((one) => one.state === "usable" && !one.isIncremental);
-    if (last?.sizeBytes == null) return undefined;
-    const before = earlier.filter((one) => getBackupSeries(one, source) === getBackupSeries(last, source));
-    // Files of one run can share a series, as shard1 and shard2 do, so compare with the smallest of the previous run.
-    const sizes = before
-      .filter(({ at }) => (before[0]?.at ?? 0) - at <= source.everyMs * overdueIntervals)
-      .map(({ sizeBytes }) => sizeBytes ?? 0);
-    const beforeBytes = sizes.length === 0 ? 0 : Math.min(...sizes);
-    return beforeBytes >= minComparedBytes && last.sizeBytes < beforeBytes / 2
-      ? { label: last.label, sizeBytes: last.sizeBytes, beforeBytes }
-      : undefined;
-  }),
-];
+/** No finding about backups is worse than `watch`, because the higher levels say that the service is affected. */
+export const backupFindings = {
+  "backup/PartsMissing": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: findMissingParts,
+  },
+  "backup/RestoreTestFailed": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createRule(({ tests }) => (tests?.last?.state === "failed" ? describeTest(tests.last) : undefined)),
+  },
+  "backup/RestoreTestOverdue": {
+    level: "watch",
+    consequences: [],
+    find: createRule(({ tests }) => {
+      if (tests?.isOverdue !== true) return undefined;
+      return tests.notRun === undefined ? { reason: "restore/none-ended" } : describeTest(tests.notRun);
+    }),
+  },
+  "backup/Unreadable": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: [],
+    find: createRule(({ problem }) => (problem === null ? undefined : {})),
+  },
+  "backup/NoneUsable": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule((reading) => (findLastSuccess(reading) === undefined ? {} : undefined)),
+  },
+  "backup/Overdue": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule((reading, { everyMs }) => {
+      const at = findLastSuccess(reading)?.at;
+      return at !== undefined && reading.readAt - at > everyMs * overdueIntervals ? { at, everyMs } : undefined;
+    }),
+  },
+  "backup/Failed": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createStateRule("failed"),
+  },
+  "backup/Truncated": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createStateRule("truncated"),
+  },
+  "backup/ChainBroken": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createStateRule("broken"),
+  },
+  "backup/OtherCluster": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createStateRule("foreign"),
+  },
+  "backup/OtherTimeline": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createStateRule("diverged"),
+  },
+  "backup/LogGap": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule(({ missingLog }) => (missingLog === null ? undefined : { missing: missingLog })),
+  },
+  "backup/StrayTimeline": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule(({ strayTimeline }) => (strayTimeline === null ? undefined : { timeline: strayTimeline })),
+  },
+  "backup/OnFormerPrimary": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule(({ unscheduledLeader, scheduledOn }) =>
+      unscheduledLeader === null ? undefined : { leader: unscheduledLeader, nodes: scheduledOn.join(", ") },
+    ),
+  },
+  "backup/Shrunk": {
+    level: "watch",
+    traits: ["backup-fault"],
+    consequences: ["data-lost on-restore"],
+    find: createReadingRule(({ backups }, source) => {
+      const [last, ...earlier] = backups.filter((one) => one.state === "usable" && !one.isIncremental);
+      if (last?.sizeBytes == null) return undefined;
+      const before = earlier.filter((one) => getBackupSeries(one, source) === getBackupSeries(last, source));
+      // Files of one run can share a series, as shard1 and shard2 do, so compare with the smallest of the previous run.
+      const sizes = before
+        .filter(({ at }) => (before[0]?.at ?? 0) - at <= source.everyMs * overdueIntervals)
+        .map(({ sizeBytes }) => sizeBytes ?? 0);
+      const beforeBytes = sizes.length === 0 ? 0 : Math.min(...sizes);
+      return beforeBytes >= minComparedBytes && last.sizeBytes < beforeBytes / 2
+        ? { label: last.label, sizeBytes: last.sizeBytes, beforeBytes }
+        : undefined;
+    }),
+  },
+} satisfies CommonFindingGroup<readonly BackupStatus[]>;

@@ -1,6 +1,7 @@
 import type { Disk, DiskSpace } from "../../../contract/model/disk";
 import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
-import type { DetectedProblem, HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
+import type { DetectedProblem } from "../../engines/api/rules";
 import { filterMemberAndHostMetrics, type ServerOrHostMetric, type ClusterMetrics } from "./watched-metrics";
 
 const dayMs = 86_400_000;
@@ -97,19 +98,19 @@ export interface CapacityForecastInput {
   readonly days: DailyMeansBySeries;
 }
 
-export const capacityRules: readonly HealthRule<CapacityForecastInput>[] = [
-  {
-    code: "assess/DiskFilling",
+export const capacityFindings = {
+  "assess/DiskFilling": {
     level: "watch",
+    consequences: ["clients-refused eventually"],
     find: ({ shown, days }) =>
       listCapacityWarnings({ ...shown, members: [] }, days).map(({ detection }) => ({
         ...detection,
         facts: { ...detection.facts, node: detection.facts["who"] ?? "" },
       })),
   },
-  {
-    code: "assess/FillingUp",
+  "assess/FillingUp": {
     level: "watch",
+    consequences: ["clients-refused eventually"],
     // For each metric, report only the server that will be full first, because replicas of the same data fill up at the
     // same rate.
     find: ({ shown, days }) => {
@@ -119,7 +120,7 @@ export const capacityRules: readonly HealthRule<CapacityForecastInput>[] = [
       return [...first.values()].map(({ detection }) => detection);
     },
   },
-];
+} satisfies CommonFindingGroup<CapacityForecastInput>;
 
 /** Rounds the times to hours or days, because the forecast is not more precise than that. */
 function roundForecast({

@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
 import type { MemberProbeResults, SettingFields } from "../../engines/api/member";
 import type { Probes } from "../../remote/probe/probe";
 
@@ -14,10 +14,10 @@ function isNearExpiry(leftMs: number, lifeMs: number, maxMs: number, share: numb
 }
 
 /** Expiry rules for the TLS certificates of all engines' services. */
-export const certificateRules: readonly HealthRule<readonly MemberProbeResults<SettingFields, Probes>[]>[] = [
-  {
-    code: "assess/CertificateEnds",
+export const certificateFindings = {
+  "assess/CertificateEnds": {
     level: "watch",
+    consequences: ["some-clients-refused eventually"],
     find: (members) =>
       listCertificateLifetimes(members)
         .filter(({ leftMs, lifeMs }) => leftMs > 0 && isNearExpiry(leftMs, lifeMs, 30 * dayMs, 1 / 4))
@@ -26,13 +26,13 @@ export const certificateRules: readonly HealthRule<readonly MemberProbeResults<S
           level: isNearExpiry(leftMs, lifeMs, 7 * dayMs, 1 / 10) ? "degraded" : "watch",
         })),
   },
-  {
-    code: "assess/CertificateEnded",
+  "assess/CertificateEnded": {
     level: "critical",
+    consequences: ["some-clients-refused now", "replication-stops on-restart"],
     find: (members) =>
       listCertificateLifetimes(members).flatMap(({ leftMs, detection }) => (leftMs > 0 ? [] : [detection])),
   },
-];
+} satisfies CommonFindingGroup<readonly MemberProbeResults<SettingFields, Probes>[]>;
 
 function listCertificateLifetimes(members: readonly MemberProbeResults<SettingFields, Probes>[]) {
   return members.flatMap(({ memberConfig: { member }, certificates = [] }) =>

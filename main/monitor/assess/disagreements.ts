@@ -2,7 +2,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { CrossServerAgreementCheck } from "../../../contract/model/consistency";
 import { hasTrait } from "../../../contract/logic/traits";
 import type { TraitTable } from "../../../contract/model/traits";
-import type { HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
 
 /** Members are not read at the same instant, and some readings are cached, so views may differ briefly after a change. */
 const settleMs = 60_000;
@@ -36,11 +36,11 @@ interface AgreementChecks {
 }
 
 /** Keeps a cluster from being healthy while its Consistency tab shows a disagreement that no engine rule reports. */
-export const disagreementRules: readonly HealthRule<AgreementChecks>[] = [
-  {
-    code: "assess/MembersDisagree",
-    kind: "data",
+export const disagreementFindings = {
+  "assess/MembersDisagree": {
     level: "watch",
+    kind: "data",
+    consequences: [],
     find: ({ checks, takenAt, isOneShot }) =>
       checks
         .filter(
@@ -57,4 +57,4 @@ export const disagreementRules: readonly HealthRule<AgreementChecks>[] = [
           };
         }),
   },
-];
+} satisfies CommonFindingGroup<AgreementChecks>;

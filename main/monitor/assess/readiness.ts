@@ -1,6 +1,6 @@
 import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import { listSinglePointsOfFailure, type FailureImpact } from "../../../contract/model/tolerance";
-import type { HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
 
 /**
  * A cluster may lack a failover candidate for up to this fraction of a day and still count as redundant on that day, so
@@ -24,10 +24,10 @@ export interface CurrentAndPreviousFailureImpacts {
  * Detects redundancy that was lost since yesterday without any failure, such as a replica that was removed, paused or
  * excluded from failover.
  */
-export const lostRedundancyRules: readonly HealthRule<CurrentAndPreviousFailureImpacts>[] = [
-  {
-    code: "assess/NoSuccessor",
+export const lostRedundancyFindings = {
+  "assess/NoSuccessor": {
     level: "watch",
+    consequences: ["clients-refused on-failure"],
     find: ({ now, before, days }) => {
       const yesterday = days.find(({ daysAgo }) => daysAgo === 1);
       if (yesterday === undefined || yesterday.coverage < minDayCoverage || yesterday.mean > maxRestartFraction)
@@ -40,4 +40,4 @@ export const lostRedundancyRules: readonly HealthRule<CurrentAndPreviousFailureI
         : [{ subject: { kind: "cluster" }, facts: { members: names.join(", ") }, evidence: [] }];
     },
   },
-];
+} satisfies CommonFindingGroup<CurrentAndPreviousFailureImpacts>;

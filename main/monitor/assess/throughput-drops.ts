@@ -1,4 +1,5 @@
-import type { DetectedProblem, HealthRule } from "../../engines/api/rules";
+import type { CommonFindingGroup } from "../../engines/api/findings";
+import type { DetectedProblem } from "../../engines/api/rules";
 import type { AnomalyHistory } from "./anomalies";
 import {
   listThroughputMetrics,
@@ -48,7 +49,15 @@ export function findThroughputDrops(
 
 const isOfBytes = ({ facts }: DetectedProblem): boolean => facts["unit"] === "bytes";
 
-export const throughputRules: readonly HealthRule<readonly DetectedProblem[]>[] = [
-  { code: "assess/ThroughputDropped", level: "watch", find: (drops) => drops.filter((one) => !isOfBytes(one)) },
-  { code: "assess/ByteRateDropped", level: "watch", find: (drops) => drops.filter(isOfBytes) },
-];
+export const throughputFindings = {
+  "assess/ThroughputDropped": {
+    level: "watch",
+    consequences: [],
+    find: (drops) => drops.filter((one) => !isOfBytes(one)),
+  },
+  "assess/ByteRateDropped": {
+    level: "watch",
+    consequences: [],
+    find: (drops) => drops.filter(isOfBytes),
+  },
+} satisfies CommonFindingGroup<readonly DetectedProblem[]>;

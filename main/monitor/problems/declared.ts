@@ -1,6 +1,7 @@
 import type { Finding } from "../../../contract/model/health";
-import { commonConsequences, lookUpConsequences } from "../../engines/api/consequences";
-import { commonFindings } from "../../engines/shared/findings";
+import { lookUpConsequences } from "../../engines/api/consequences";
+import type { FindingProperties } from "../../engines/api/findings";
+import { commonConsequences, commonFindings } from "../assess/common-findings";
 
 type Code = "problem/Crashed" | "problem/DataLost" | "problem/FailoverUnfinished";
 
@@ -9,9 +10,7 @@ export function createDeclaredFinding(
   code: Code,
   occurrence: Pick<Finding, "subject" | "facts" | "firstSeenAt" | "exit" | "lostAmount" | "traits">,
 ): Finding {
-  const declared = commonFindings[code];
-  if (!("level" in declared)) throw new Error(`${code} is declared without a level`);
-  const { level, kind = "other", traits = [] } = declared;
+  const { level, kind = "other", traits = [] }: FindingProperties<unknown> = commonFindings[code];
   const consequences = lookUpConsequences(commonConsequences, { code, level });
   return {
     code,

@@ -5,7 +5,8 @@ import { withChanges } from "../../../contract/logic/with-changes";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Finding } from "../../../contract/model/health";
 import { hostUnreachableCode } from "../../../contract/model/host-codes";
-import { commonConsequences, lookUpConsequences } from "../../engines/api/consequences";
+import { lookUpConsequences } from "../../engines/api/consequences";
+import { commonConsequences } from "../assess/common-findings";
 import type { Scene } from "./scene";
 import { findServiceFault, isAboutService, listStoppedMembers, measureAbsence } from "./service-fault";
 

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Certificate } from "../../../contract/model/certificates";
 import type { PromptResponse, Cluster } from "../../../contract/model/inventory";
+import { listRules } from "../../../main/engines/api/findings";
 import type { CertificateStore } from "../../../main/fleet/credentials/certificates";
 import type { PasswordCache } from "../../../main/fleet/credentials/passwords";
-import { certificateRules } from "../../../main/monitor/assess/certificates";
+import { certificateFindings } from "../../../main/monitor/assess/certificates";
 import { systemClock } from "../../../main/base/clock";
 import { listProcesses } from "../../../main/fleet/discover/processes";
 import type { DiscoveryContext } from "../../../main/engines/api/discovery";
@@ -221,7 +222,9 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
           take: createProbeRunner({ clock, wire }),
         };
         const { members } = await pollClusterMembers(parts, engine, [{ member: "a", node: "node", settings }], null);
-        return certificateRules.flatMap((rule) => rule.find(members).map(({ level }) => [rule.code, level] as const));
+        return listRules(certificateFindings).flatMap((rule) =>
+          rule.find(members).map(({ level }) => [rule.code, level] as const),
+        );
       });
     expect(await after(0)).toEqual([]);
     expect(await after(16)).toEqual([["assess/CertificateEnds", "watch"]]);

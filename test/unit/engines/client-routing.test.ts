@@ -2,9 +2,8 @@ import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import {
   checkClientsReachLeader,
-  createClientAddressRules,
+  clientAddressFindings,
 } from "../../../main/engines/shared/client-routing/client-address";
-import { clientRoutingFindings } from "../../../main/engines/shared/client-routing/findings";
 import { addClientRoutingSteps } from "../../../main/engines/shared/client-routing/promotion";
 
 const evidence = { id: "e" };
@@ -29,10 +28,9 @@ function cluster(answers, overrides = {}) {
 }
 
 const listFindings = (clientRouting) =>
-  createClientAddressRules("postgresql").flatMap((rule) => {
-    const { level } = clientRoutingFindings[rule.code.split("/")[1]];
-    return rule.find({ clientRouting }).map((seen) => `${seen.level ?? level} ${rule.code.split("/ClientAddress")[1]}`);
-  });
+  Object.entries(clientAddressFindings).flatMap(([name, { level, find }]) =>
+    find({ clientRouting }).map((seen) => `${seen.level ?? level} ${name.replace("ClientAddress", "")}`),
+  );
 
 describe("the client address", () => {
   const holdsAddress = { hostAddresses: value(["192.0.2.9"]) };

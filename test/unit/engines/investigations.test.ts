@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { catalogues } from "../../../main/catalogue";
 import { hostInvestigations, hostMonitoringEngine } from "../../../main/engines/registry";
+import { findInvestigation } from "../../../main/monitor/investigate/find-investigation";
 import { engines } from "../../../tools/setup/all-engines";
-import { findInvestigation } from "../../../main/engines/shared/investigate/declare";
 import { listCaseNames, readExpected, replayCase } from "../../../tools/record/case";
 
 const isSerious = ({ level }) => level === "degraded" || level === "critical";

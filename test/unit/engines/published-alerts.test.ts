@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { capacityRules } from "../../../main/monitor/assess/capacity-forecast";
+import { listRules } from "../../../main/engines/api/findings";
+import { capacityFindings } from "../../../main/monitor/assess/capacity-forecast";
 import type { AnyEngine } from "../../../main/engines/api/engine";
 import { hostMonitoringEngine } from "../../../main/engines/registry";
 import { engines } from "../../../tools/setup/all-engines";
@@ -50,7 +51,7 @@ it.each(all.map(({ id }) => id))("%s: the table of published alerts names only f
     .split("\n")
     .flatMap((row) => row.split("|")[2]?.match(/(?<=`(?:linux\/)?)[A-Z][A-Za-z]+(?=`)/g) ?? []);
   const known = new Set(
-    [...all.flatMap(({ findings }) => findings), ...capacityRules.map(({ code }) => code)].map(getName),
+    [...all.flatMap(({ findings }) => findings), ...listRules(capacityFindings).map(({ code }) => code)].map(getName),
   );
   expect(named.length).toBeGreaterThan(3);
   expect(named.filter((name) => !known.has(name))).toEqual([]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { redisClusterHealthRules } from "../../../main/engines/redis/cluster/health";
+import { listRules } from "../../../main/engines/api/findings";
+import { findings as redisClusterFindings } from "../../../main/engines/redis/cluster/findings";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engines/redis/cluster/probes";
 import { redisClusterSettings } from "../../../main/engines/redis/cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engines/redis/cluster/snapshot";
@@ -32,7 +33,7 @@ describe("a failed save on a master", () => {
       ...one,
       readings: { ...one.readings, saving: { kind: "value" as const, value, evidence: one.readings.info.evidence } },
     }));
-    const rule = redisClusterHealthRules.find(({ code }) => code === "redis-cluster/PersistenceFails");
+    const rule = listRules(redisClusterFindings).find(({ code }) => code === "redis-cluster/PersistenceFails");
     return rule?.find(buildRedisClusterSnapshot(reported)).map(({ level }) => level);
   };
 

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Engine } from "../../../main/engines/api/engine";
+import { listRules } from "../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../main/engines/api/member";
-import { redisClusterHealthRules } from "../../../main/engines/redis/cluster/health";
+import { findings as redisClusterFindings } from "../../../main/engines/redis/cluster/findings";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engines/redis/cluster/probes";
 import { redisClusterSettings } from "../../../main/engines/redis/cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engines/redis/cluster/snapshot";
@@ -42,7 +43,7 @@ function hearing(one: Member, goodReplicaCount: number): Member {
 }
 
 const refused = (members: readonly Member[]): readonly unknown[] =>
-  redisClusterHealthRules
+  listRules(redisClusterFindings)
     .filter(({ code }) => code === "redis-cluster/WritesRefused")
     .flatMap(({ find }) => find(buildRedisClusterSnapshot(members)))
     .map(({ facts, unconfirmedReason }) => (unconfirmedReason === undefined ? facts : { ...facts, unconfirmedReason }));

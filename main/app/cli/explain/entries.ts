@@ -4,9 +4,10 @@ import { createMessage, type Catalogue, type Language, type Message } from "../.
 import { formatLimits } from "../../../../contract/logic/thresholds";
 import { thresholdLevels, thresholds, type ThresholdName } from "../../../../contract/model/thresholds";
 import { loadMessages } from "../../../catalogue";
-import { mergeFindings, type FindingDeclaration } from "../../../engines/api/findings";
+import { mergeFindings, type FindingEntry, type FindingTable } from "../../../engines/api/findings";
 import { hostMonitoringEngine, loadEngines } from "../../../engines/registry";
-import { commonFindings } from "../../../engines/shared/findings";
+import { createUnsupportedEnginePlaceholder } from "../../../engines/unknown-engine";
+import { assessedFindings, commonFindings } from "../../../monitor/assess/common-findings";
 import { nameLevel } from "../output";
 import { describeTemplate } from "./template-text";
 
@@ -29,7 +30,7 @@ export interface ReferenceEntry {
 interface Sources {
   readonly language: Language;
   readonly catalogue: Catalogue;
-  readonly declarations: Readonly<Record<string, Partial<FindingDeclaration<never>>>>;
+  readonly declarations: Readonly<Record<string, FindingEntry<never>>>;
 }
 
 /** Returns the entries of all engines, ordered by their codes. */
@@ -37,11 +38,9 @@ export async function loadReference(language: Language): Promise<readonly Refere
   const engines = [hostMonitoringEngine, ...(await loadEngines())];
   const catalogue = await loadMessages(language);
   const isOfEngine = (code: string): boolean => engines.some(({ id }) => code.startsWith(`${id}/`));
-  // An engine may vary a common finding, but that entry is for all engines.
-  const ownTables = engines.map(({ id, declarations }) =>
-    Object.fromEntries(Object.entries(declarations).filter(([code]) => code.startsWith(`${id}/`))),
-  );
-  const sources = { language, catalogue, declarations: mergeFindings<never>(commonFindings, ...ownTables) };
+  const ofEngines = [createUnsupportedEnginePlaceholder(""), ...engines].map(({ declarations }) => declarations);
+  const declarations = mergeFindings<never>(omitLevels(commonFindings), ...ofEngines);
+  const sources = { language, catalogue, declarations };
   // Engines share message files, and need not raise all that these describe.
   const findings = new Set([
     ...engines.flatMap((engine) => engine.findings),
@@ -53,6 +52,16 @@ export async function loadReference(language: Language): Promise<readonly Refere
     ...[...findings].map((code) => describeFinding(sources, code)),
     ...causes.map((code) => buildEntry(sources, code, "cause", { repair: describe(sources, `${code}.remedy`) })),
   ].toSorted((one, other) => (one.code < other.code ? -1 : 1));
+}
+
+/** The reference gives neither a level nor symptoms for the findings that `assessPoll` adds. */
+function omitLevels(findings: FindingTable<never>): FindingTable<never> {
+  return Object.fromEntries(
+    Object.entries(findings).map(([code, entry]) => [
+      code,
+      code in assessedFindings ? { thresholds: entry.thresholds ?? [] } : entry,
+    ]),
+  );
 }
 
 /** `jobs/Failed.meaning` */
@@ -72,7 +81,7 @@ function describeFinding(sources: Sources, code: string): ReferenceEntry {
     level: level === undefined ? [] : [nameLevel(level)],
     meaning: describe(sources, `${code}.meaning`),
     threshold: names.length === 0 ? [] : [names.map((name) => describeThreshold(sources, name)).join("; ")],
-    causes: listCodes(causes),
+    causes: listCodes(causes.toSorted()),
     symptoms: listCodes(explains),
     repair: remedies.length > 0 ? remedies : [translate(sources, byCause)],
   });

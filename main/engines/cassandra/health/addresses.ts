@@ -1,4 +1,5 @@
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import type { RingNodeDetails } from "../readings/parsers";
@@ -33,9 +34,11 @@ function mapConfirmedAddresses({
 }
 
 /** Health rules that check the addresses that drivers take from the tables of peers. */
-export const clientAddressHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
-  {
-    code: "cassandra/NodesShareAddress",
+export const clientAddressFindings = {
+  "cassandra/NodesShareAddress": {
+    level: "degraded",
+    consequences: ["some-clients-refused on-failure"],
+    checks: "states-its-cause",
     find: (snapshot) =>
       detectDuplicateAddresses(
         [...mapConfirmedAddresses(snapshot).values()].map(({ node, address }) => ({
@@ -45,8 +48,9 @@ export const clientAddressHealthRules: readonly FindingRule<CassandraSnapshot>[]
         })),
       ),
   },
-  {
-    code: "cassandra/PeerAddressOutdated",
+  "cassandra/PeerAddressOutdated": {
+    level: "watch",
+    consequences: [],
     find: (snapshot) => {
       const confirmed = mapConfirmedAddresses(snapshot);
       return snapshot.nodes.filter(isServingClients).flatMap((node): readonly DetectedProblem[] => {
@@ -63,4 +67,4 @@ export const clientAddressHealthRules: readonly FindingRule<CassandraSnapshot>[]
       });
     },
   },
-];
+} satisfies FindingGroup<"cassandra", CassandraSnapshot>;

@@ -1,5 +1,7 @@
-import type { FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
+import { compactionsBehindChecks, memoryCheck } from "../diagnostics";
+import { checkLinksToPeers } from "../diagnostics/gossip";
 import { computeGcPauseShare } from "../readings/jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 
@@ -29,38 +31,47 @@ const defineNodeRule = createMemberHealthRuleFactory<
 );
 
 /** Health rules that detect an overloaded node. */
-export const overloadHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
-  defineNodeRule("cassandra/MessagesDropped", (node, { ringMembers }) => {
-    const { inbound, outbound } = node.readings;
-    const before = node.previous;
-    if (inbound.kind !== "value" || before?.inbound.kind !== "value") return null;
-    // Dropped messages are counted only for peers that are up. Messages to a down peer are stored as hints and do not
-    // mean that the sender is overloaded.
-    const isUp = (address: string): boolean =>
-      ringMembers.find(({ details }) => details.address === address)?.state === "up";
-    const sumIncrease = (
-      now: readonly { address: string; count: number }[],
-      previousCounts: readonly { address: string; count: number }[],
-    ): number =>
-      now.reduce((sum, { address, count }) => {
-        const earlier = previousCounts.find((one) => one.address === address)?.count ?? count;
-        return isUp(address) ? sum + Math.max(0, count - earlier) : sum;
-      }, 0);
-    const toInboundDrops = ({ address, dropped: count }: { address: string; dropped: number }) => ({ address, count });
-    const toOutboundDrops = ({ address, droppedOut: count }: { address: string; droppedOut: number }) => ({
-      address,
-      count,
-    });
-    const count =
-      sumIncrease(inbound.value.map(toInboundDrops), before.inbound.value.map(toInboundDrops)) +
-      (outbound.kind === "value" && before.outbound.kind === "value"
-        ? sumIncrease(outbound.value.map(toOutboundDrops), before.outbound.value.map(toOutboundDrops))
-        : 0);
-    const seconds = Math.round((inbound.evidence.takenAt - before.inbound.evidence.takenAt) / 1000);
-    return count === 0 ? null : { facts: { count, seconds }, of: "inbound" };
-  }),
-  {
-    code: "cassandra/TasksWaiting",
+export const overloadFindings = {
+  "cassandra/MessagesDropped": {
+    level: "watch",
+    consequences: [],
+    checks: [checkLinksToPeers],
+    find: defineNodeRule((node, { ringMembers }) => {
+      const { inbound, outbound } = node.readings;
+      const before = node.previous;
+      if (inbound.kind !== "value" || before?.inbound.kind !== "value") return null;
+      // Dropped messages are counted only for peers that are up. Messages to a down peer are stored as hints and do not
+      // mean that the sender is overloaded.
+      const isUp = (address: string): boolean =>
+        ringMembers.find(({ details }) => details.address === address)?.state === "up";
+      const sumIncrease = (
+        now: readonly { address: string; count: number }[],
+        previousCounts: readonly { address: string; count: number }[],
+      ): number =>
+        now.reduce((sum, { address, count }) => {
+          const earlier = previousCounts.find((one) => one.address === address)?.count ?? count;
+          return isUp(address) ? sum + Math.max(0, count - earlier) : sum;
+        }, 0);
+      const toInboundDrops = ({ address, dropped: count }: { address: string; dropped: number }) => ({
+        address,
+        count,
+      });
+      const toOutboundDrops = ({ address, droppedOut: count }: { address: string; droppedOut: number }) => ({
+        address,
+        count,
+      });
+      const count =
+        sumIncrease(inbound.value.map(toInboundDrops), before.inbound.value.map(toInboundDrops)) +
+        (outbound.kind === "value" && before.outbound.kind === "value"
+          ? sumIncrease(outbound.value.map(toOutboundDrops), before.outbound.value.map(toOutboundDrops))
+          : 0);
+      const seconds = Math.round((inbound.evidence.takenAt - before.inbound.evidence.takenAt) / 1000);
+      return count === 0 ? null : { facts: { count, seconds }, of: "inbound" };
+    }),
+  },
+  "cassandra/TasksWaiting": {
+    level: "watch",
+    consequences: [],
     find: ({ nodes }) =>
       nodes.flatMap(({ member, readings: { pools } }) =>
         pools.kind !== "value"
@@ -74,21 +85,36 @@ export const overloadHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
               })),
       ),
   },
-  defineNodeRule("cassandra/CompactionsBehind", ({ jvm }) =>
-    jvm.kind === "value" && jvm.value.pendingCompactions > maxPendingCompactions
-      ? {
-          facts: { count: jvm.value.pendingCompactions },
-          level: jvm.value.pendingCompactions < degradedPendingCompactions ? "watch" : "degraded",
-        }
-      : null,
-  ),
-  defineNodeRule("cassandra/HeapFull", ({ jvm }) => {
-    const share = jvm.kind === "value" ? jvm.value.retainedRatio : null;
-    return share !== null && share > fullHeapShare ? { facts: { share } } : null;
-  }),
-  defineNodeRule("cassandra/PausesLong", (node) => {
-    const share = computeGcPauseShare(node.previous?.jvm, node.jvm);
-    if (share === null || share < gcPauseThresholds.watch) return null;
-    return { facts: { share }, level: share < gcPauseThresholds.degraded ? "watch" : "degraded" };
-  }),
-];
+  "cassandra/CompactionsBehind": {
+    level: "watch",
+    consequences: [],
+    checks: compactionsBehindChecks,
+    find: defineNodeRule(({ jvm }) =>
+      jvm.kind === "value" && jvm.value.pendingCompactions > maxPendingCompactions
+        ? {
+            facts: { count: jvm.value.pendingCompactions },
+            level: jvm.value.pendingCompactions < degradedPendingCompactions ? "watch" : "degraded",
+          }
+        : null,
+    ),
+  },
+  "cassandra/HeapFull": {
+    level: "watch",
+    consequences: ["some-clients-refused eventually"],
+    checks: [memoryCheck],
+    find: defineNodeRule(({ jvm }) => {
+      const share = jvm.kind === "value" ? jvm.value.retainedRatio : null;
+      return share !== null && share > fullHeapShare ? { facts: { share } } : null;
+    }),
+  },
+  "cassandra/PausesLong": {
+    level: "watch",
+    consequences: [],
+    checks: [memoryCheck],
+    find: defineNodeRule((node) => {
+      const share = computeGcPauseShare(node.previous?.jvm, node.jvm);
+      if (share === null || share < gcPauseThresholds.watch) return null;
+      return { facts: { share }, level: share < gcPauseThresholds.degraded ? "watch" : "degraded" };
+    }),
+  },
+} satisfies FindingGroup<"cassandra", CassandraSnapshot>;

@@ -1,4 +1,7 @@
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
+import { checkLogs } from "../../shared/investigate/check-logs";
+import { selectCoordinatorFirst, refusalSigns } from "../diagnostics";
 import { findGossipState } from "../peer-status";
 import { computeRequestsBetween } from "../readings/jvm";
 import { isServingClients, type CassandraSnapshot } from "../snapshot";
@@ -8,10 +11,12 @@ const minFailedRequests = 10;
 const minFailedShare = 0.05;
 
 /** Rules for nodes that are up and refuse requests. */
-export const refusedRequestRules: readonly FindingRule<CassandraSnapshot>[] = [
-  {
-    // Coordinators reject a write if any of its replicas is FULL, whatever the consistency level.
-    code: "cassandra/DiskGuardrailReached",
+export const refusedRequestFindings = {
+  // Coordinators reject a write if any of its replicas is FULL, whatever the consistency level.
+  "cassandra/DiskGuardrailReached": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
     find: ({ nodes }) =>
       nodes.flatMap(({ member, address, readings: { gossip, options } }): readonly DetectedProblem[] =>
         findGossipState(address, gossip)?.diskUsage === "FULL"
@@ -27,8 +32,10 @@ export const refusedRequestRules: readonly FindingRule<CassandraSnapshot>[] = [
           : [],
       ),
   },
-  {
-    code: "cassandra/RequestsFail",
+  "cassandra/RequestsFail": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [checkLogs({ of: selectCoordinatorFirst, signs: refusalSigns })],
     // While a node is down, that finding names the cause.
     find: ({ nodes }) =>
       (nodes.every(isServingClients) ? nodes : []).flatMap(
@@ -46,4 +53,4 @@ export const refusedRequestRules: readonly FindingRule<CassandraSnapshot>[] = [
         },
       ),
   },
-];
+} satisfies FindingGroup<"cassandra", CassandraSnapshot>;

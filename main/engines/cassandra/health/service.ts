@@ -1,5 +1,7 @@
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
+import { withdrawalChecks } from "../diagnostics/withdrawal";
 import { findGossipState } from "../peer-status";
 import { cassandraSettings } from "../settings";
 import {
@@ -73,9 +75,12 @@ function findLocalClientAddress({ nodes }: CassandraSnapshot, { local }: Cassand
   return [clientAddress, ...listed.map((peer) => peer.clientAddress)].find(isLoopback) ?? null;
 }
 
-export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
-  {
-    code: "cassandra/LoginsUnavailable",
+export const clientAccessFindings = {
+  "cassandra/LoginsUnavailable": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    explains: ["cassandra/NodeNotRead"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!areAuthReplicasDown(snapshot)) return [];
       const down = snapshot.nodes
@@ -91,8 +96,10 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
       ];
     },
   },
-  {
-    code: "cassandra/DataCentreUnknown",
+  "cassandra/DataCentreUnknown": {
+    level: "degraded",
+    consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["some-clients-refused now"] },
+    checks: "states-its-cause",
     find: (snapshot) =>
       listKeyspacesUsedByClients(snapshot).flatMap((keyspace): readonly DetectedProblem[] => {
         const unknown = listDataCentresWithoutNodes(snapshot, keyspace);
@@ -108,8 +115,10 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
         ];
       }),
   },
-  {
-    code: "cassandra/AdvertisesLoopback",
+  "cassandra/AdvertisesLoopback": {
+    level: "degraded",
+    consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["clients-refused now"] },
+    checks: "states-its-cause",
     find: (snapshot) => {
       const { nodes } = snapshot;
       if (new Set(nodes.map(({ node }) => node)).size < 2) return [];
@@ -122,8 +131,13 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
       return found.length < nodes.length ? found : found.map((one) => ({ ...one, level: "critical" }));
     },
   },
-  {
-    code: "cassandra/ClientPortClosed",
+  // A drain closes the client port, and a node that starts opens that port last.
+  "cassandra/ClientPortClosed": {
+    level: "degraded",
+    traits: ["run-effect"],
+    consequences: [],
+    explains: ["cassandra/NodeNotHeard"],
+    checks: withdrawalChecks,
     find: (snapshot) =>
       snapshot.nodes
         .filter((node) => isClientPortClosed(snapshot, node))
@@ -133,8 +147,10 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
           evidence: [local.evidence.id, liveness.evidence.id],
         })),
   },
-  {
-    code: "cassandra/LoginsFailOnNodes",
+  "cassandra/LoginsFailOnNodes": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const failing = snapshot.nodes.filter(lacksAuthReplicas);
       if (failing.length === 0 || areAuthReplicasDown(snapshot)) return [];
@@ -142,10 +158,11 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
       return [{ subject: { kind: "cluster" }, facts: params, evidence: failing.map(({ local }) => local.evidence.id) }];
     },
   },
-  {
-    // Detects a node whose peer list still contains a removed node. Drivers that connect to this node receive the
-    // outdated list.
-    code: "cassandra/StalePeer",
+  // Detects a node whose peer list still contains a removed node. Drivers that connect to this node receive the
+  // outdated list.
+  "cassandra/StalePeer": {
+    level: "watch",
+    consequences: [],
     find: ({ nodes, ringMembers }) => {
       const known = new Set([
         ...ringMembers.map(({ details }) => details.address),
@@ -165,4 +182,4 @@ export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] 
         });
     },
   },
-];
+} satisfies FindingGroup<"cassandra", CassandraSnapshot>;

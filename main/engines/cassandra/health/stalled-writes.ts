@@ -1,14 +1,21 @@
 import type { Reading, Readings } from "../../../remote/probe/probe";
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
+import { writesStalledChecks } from "../diagnostics";
 import type { CassandraProbes } from "../readings/probes";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { mutationPool, type WriteProgress } from "../write-progress";
 
 /** Reports a node that completes no writes. Gossip needs no disk, so the other nodes still count it as up. */
-export const stalledWritesRule: FindingRule<CassandraSnapshot> = {
-  code: "cassandra/WritesStalled",
-  find: ({ nodes }) => nodes.flatMap(detectStall),
-};
+export const stalledWritesFindings = {
+  "cassandra/WritesStalled": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    explains: ["cassandra/TasksWaiting", "cassandra/MessagesDropped"],
+    checks: writesStalledChecks,
+    find: ({ nodes }) => nodes.flatMap(detectStall),
+  },
+} satisfies FindingGroup<"cassandra", CassandraSnapshot>;
 
 function detectStall({ member, liveness, readings, previous }: CassandraNode): readonly DetectedProblem[] {
   if (previous === undefined || liveness.kind !== "value" || liveness.value.kind !== "running") return [];

@@ -5,7 +5,7 @@ import { checkExit } from "../../shared/investigate/check-exit";
 import { checkProcesses } from "../../shared/investigate/check-process";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
 import { listExitChecks } from "../../shared/process/exit-checks";
-import { findFullDisk } from "../health/load";
+import { findFullDisk } from "../full-disk";
 import { buildFieldLimitCommand, createMappedFieldsProbe } from "../readings/mapped-fields";
 import { buildLogin, type SearchMemberConfig, type searchSettings } from "../settings";
 import type { SearchSnapshot } from "../snapshot";

@@ -1,13 +1,19 @@
 // Rules about the nodes' processes, the master and the voters.
 import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
+import type { FindingCode } from "../../../../contract/model/health";
+import type { FindingGroup } from "../../api/findings";
 import type { ConfirmedOrSuspectedProblem } from "../../api/rules";
+import { serverFindings } from "../../shared/findings";
 import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
-import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
+import { declareUnmonitoredMembers } from "../../shared/health/unmonitored";
+import { checkLogs } from "../../shared/investigate/check-logs";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
 import { countMajority } from "../../shared/quorum/voter-start";
+import { exitChecks, processCheck } from "../diagnostics";
+import { noMasterChecks, joinChecks } from "../diagnostics/membership";
 import { blockIds } from "../readings/layout";
 import { getValue } from "../readings/response";
 import {
@@ -21,7 +27,7 @@ import {
   nameNode,
   quorumAdapter,
 } from "../snapshot";
-import { type SearchRule, createClusterRule, createNodeRule } from "./common";
+import { createClusterRule, createNodeRule } from "./common";
 
 function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspectedProblem[] {
   const { nodes, view } = snapshot;
@@ -44,107 +50,163 @@ function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspec
   return [{ ...problem, unconfirmedReason: createMessage(code, { members }) }];
 }
 
-const noMaster: SearchRule = {
-  code: "elasticsearch/NoMaster",
-  find: findMissingMaster,
-};
+const effectsOfLostNode: readonly FindingCode[] = [
+  "elasticsearch/ReplicasUnassigned",
+  "elasticsearch/ShardsRecovering",
+];
 
-const twoMasters: SearchRule = {
-  code: "elasticsearch/TwoMasters",
-  find: ({ masters }) => {
-    if (masters.length < 2) return [];
-    const facts = { members: masters.map(({ member }) => member).join(", ") };
-    return [{ subject: { kind: "cluster" }, facts, evidence: masters.map(({ view }) => view.evidence.id) }];
+export const availabilityFindings = {
+  "elasticsearch/NoMaster": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: ["elasticsearch/NodeStopped", "elasticsearch/NodeHung"],
+    checks: noMasterChecks,
+    find: findMissingMaster,
   },
-};
-
-/** The master then lists no index at all, so no other rule finds a fault. */
-const stateNotRecovered: SearchRule = {
-  code: "elasticsearch/StateNotRecovered",
-  find: ({ master, view }) =>
-    master !== null && view?.blockIds.includes(blockIds.stateNotRecovered) === true
-      ? [{ subject: { kind: "cluster" }, facts: { member: master.member }, evidence: [master.view.evidence.id] }]
-      : [],
-};
-
-const nodeNotRead: SearchRule = {
-  code: "elasticsearch/MemberNotRead",
-  find: ({ nodes }) =>
-    listMembersInUnknownState(nodes).flatMap((node) => {
-      const { member, view, liveness, memberState } = node;
-      if (!("reason" in memberState)) return [];
-      const reason = explainJustStarted(member, liveness, memberState.reason);
-      const subject = { kind: "member", member } as const;
-      return [{ subject, facts: { member }, evidence: [view.evidence.id], unconfirmedReason: reason }];
-    }),
-};
-
-const clusterNotRead: SearchRule = {
-  code: "elasticsearch/ClusterNotRead",
-  find: (snapshot) => {
-    const { nodes, layout, settings } = snapshot;
-    if (!nodes.some(isInCluster) || (layout !== null && settings !== null)) return [];
-    const evidence = [getLayoutEvidence(snapshot)];
-    return [{ subject: { kind: "cluster" }, facts: {}, evidence, unconfirmedReason: explainUnreadCluster(snapshot) }];
+  "elasticsearch/TwoMasters": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually"],
+    explains: ["elasticsearch/NodeOutsideCluster"],
+    checks: "states-its-cause",
+    find: ({ masters }) => {
+      if (masters.length < 2) return [];
+      const facts = { members: masters.map(({ member }) => member).join(", ") };
+      return [{ subject: { kind: "cluster" }, facts, evidence: masters.map(({ view }) => view.evidence.id) }];
+    },
   },
-};
-
-const partlyRead = createProbeFailureRule<SearchSnapshot>("elasticsearch/NodePartlyRead", ({ nodes, master }) =>
-  nodes.filter(isInCluster).map((node) => {
-    const { identity, stats, liveness, health, copies } = node.readings;
-    // A recovery's poll leaves out the checkpoints.
-    const isCopiesDue = copies.kind !== "not-there" || copies.reason.code !== "probe/asked-seldom";
-    const ofMaster = node === master ? [health, ...(isCopiesDue ? [copies] : [])] : [];
-    return { member: node.member, readings: [identity, stats, ...ofMaster, ...[liveness].filter(hasReadingFailed)] };
-  }),
-);
-
-/** With fewer than three master-eligible nodes the server keeps a single voter, whatever else is running. */
-const tooFewVoters = createClusterRule("elasticsearch/TooFewVoters", ({ nodes }, snapshot) => {
-  const { view, master } = snapshot;
-  if (view === null || view.voterIds.length > 2 || view.exclusions.length > 0 || nodes.size < 2) return null;
-  const voters = view.voterIds.map((id) => nameNode(snapshot, id)).join(", ");
-  return { facts: { voters }, evidence: master?.view.evidence.id };
-});
-
-const votersExcluded = createClusterRule("elasticsearch/VotersExcluded", (_layout, { view, master }) => {
-  if (view === null || view.exclusions.length === 0) return null;
-  const members = view.exclusions.map(({ id, name }) => (name === "_absent_" ? id : name)).join(", ");
-  const level = view.voterIds.length < 3 ? "degraded" : "watch";
-  return { facts: { members, count: view.voterIds.length }, level, evidence: master?.view.evidence.id };
-});
-
-export const availabilityRules: readonly SearchRule[] = [
-  noMaster,
-  twoMasters,
-  stateNotRecovered,
-  createNodeRule("elasticsearch/NodeStopped", ({ memberState }) =>
-    memberState.kind === "stopped" ? { of: "liveness" } : null,
-  ),
-  createNodeRule("elasticsearch/NodeHung", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-  ),
-  createNodeRule("elasticsearch/KeepsRestarting", (one) => (one.keepsRestarting ? { of: "liveness" } : null)),
-  createNodeRule("elasticsearch/NodeOutsideCluster", (node, { nodes }) =>
-    node.memberState.kind === "outside" && nodes.some(isInCluster) ? { of: "view" } : null,
-  ),
-  createNodeRule("elasticsearch/NodeLeft", (node, { layout }) => {
-    if (layout === null || isDown(node) || node.view.kind === "value" || node.id === "") return null;
-    const isListed = [...layout.nodes.values()].some(({ id, name }) => id === node.id || name === node.name);
-    return isListed ? null : { of: "view" };
-  }),
-  nodeNotRead,
-  clusterNotRead,
-  partlyRead,
-  tooFewVoters,
-  votersExcluded,
-  createDisagreementRule<SearchSnapshot>("elasticsearch/VersionsDiffer", ({ nodes }) =>
-    nodes.flatMap(({ member, identity }) => {
-      const says = getValue(identity)?.version;
-      return says === undefined ? [] : [{ member, says, evidence: identity.evidence.id }];
+  // The master then lists no index at all, so no other rule finds a fault.
+  "elasticsearch/StateNotRecovered": {
+    level: "critical",
+    kind: "data",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: ["elasticsearch/NodePartlyRead"],
+    checks: "states-its-cause",
+    find: ({ master, view }) =>
+      master !== null && view?.blockIds.includes(blockIds.stateNotRecovered) === true
+        ? [{ subject: { kind: "cluster" }, facts: { member: master.member }, evidence: [master.view.evidence.id] }]
+        : [],
+  },
+  "elasticsearch/NodeStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: ["replication-stops now"],
+    explains: effectsOfLostNode,
+    checks: exitChecks,
+    find: createNodeRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
+  },
+  "elasticsearch/NodeHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: ["replication-stops now"],
+    explains: effectsOfLostNode,
+    find: createNodeRule(({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  },
+  "elasticsearch/KeepsRestarting": {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    checks: exitChecks,
+    find: createNodeRule((one) => (one.keepsRestarting ? { of: "liveness" } : null)),
+  },
+  "elasticsearch/NodeOutsideCluster": {
+    level: "degraded",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: effectsOfLostNode,
+    checks: joinChecks,
+    find: createNodeRule((node, { nodes }) =>
+      node.memberState.kind === "outside" && nodes.some(isInCluster) ? { of: "view" } : null,
+    ),
+  },
+  "elasticsearch/NodeLeft": {
+    level: "degraded",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: effectsOfLostNode,
+    checks: [processCheck, checkLogs({ failure: /lang\.OutOfMemoryError|too many open files/i })],
+    find: createNodeRule((node, { layout }) => {
+      if (layout === null || isDown(node) || node.view.kind === "value" || node.id === "") return null;
+      const isListed = [...layout.nodes.values()].some(({ id, name }) => id === node.id || name === node.name);
+      return isListed ? null : { of: "view" };
     }),
-  ),
-  createUnmonitoredMemberRule<SearchSnapshot>((snapshot) =>
+  },
+  "elasticsearch/MemberNotRead": {
+    level: "unknown",
+    consequences: [],
+    find: ({ nodes }) =>
+      listMembersInUnknownState(nodes).flatMap((node) => {
+        const { member, view, liveness, memberState } = node;
+        if (!("reason" in memberState)) return [];
+        const reason = explainJustStarted(member, liveness, memberState.reason);
+        const subject = { kind: "member", member } as const;
+        return [{ subject, facts: { member }, evidence: [view.evidence.id], unconfirmedReason: reason }];
+      }),
+  },
+  "elasticsearch/ClusterNotRead": {
+    level: "unknown",
+    consequences: [],
+    find: (snapshot) => {
+      const { nodes, layout, settings } = snapshot;
+      if (!nodes.some(isInCluster) || (layout !== null && settings !== null)) return [];
+      const evidence = [getLayoutEvidence(snapshot)];
+      return [{ subject: { kind: "cluster" }, facts: {}, evidence, unconfirmedReason: explainUnreadCluster(snapshot) }];
+    },
+  },
+  "elasticsearch/NodePartlyRead": {
+    level: "unknown",
+    consequences: [],
+    find: createProbeFailureRule<SearchSnapshot>(({ nodes, master }) =>
+      nodes.filter(isInCluster).map((node) => {
+        const { identity, stats, liveness, health, copies } = node.readings;
+        // A recovery's poll leaves out the checkpoints.
+        const isCopiesDue = copies.kind !== "not-there" || copies.reason.code !== "probe/asked-seldom";
+        const ofMaster = node === master ? [health, ...(isCopiesDue ? [copies] : [])] : [];
+        return {
+          member: node.member,
+          readings: [identity, stats, ...ofMaster, ...[liveness].filter(hasReadingFailed)],
+        };
+      }),
+    ),
+  },
+  // With fewer than three master-eligible nodes the server keeps a single voter, whatever else is running.
+  "elasticsearch/TooFewVoters": {
+    level: "watch",
+    consequences: ["clients-refused on-failure"],
+    find: createClusterRule(({ nodes }, snapshot) => {
+      const { view, master } = snapshot;
+      if (view === null || view.voterIds.length > 2 || view.exclusions.length > 0 || nodes.size < 2) return null;
+      const voters = view.voterIds.map((id) => nameNode(snapshot, id)).join(", ");
+      return { facts: { voters }, evidence: master?.view.evidence.id };
+    }),
+  },
+  "elasticsearch/VotersExcluded": {
+    level: "watch",
+    traits: ["maintenance-step", "run-effect"],
+    consequences: [],
+    checks: "states-its-cause",
+    find: createClusterRule((_layout, { view, master }) => {
+      if (view === null || view.exclusions.length === 0) return null;
+      const members = view.exclusions.map(({ id, name }) => (name === "_absent_" ? id : name)).join(", ");
+      const level = view.voterIds.length < 3 ? "degraded" : "watch";
+      return { facts: { members, count: view.voterIds.length }, level, evidence: master?.view.evidence.id };
+    }),
+  },
+  "elasticsearch/VersionsDiffer": {
+    ...serverFindings.VersionsDiffer,
+    find: createDisagreementRule<SearchSnapshot>(({ nodes }) =>
+      nodes.flatMap(({ member, identity }) => {
+        const says = getValue(identity)?.version;
+        return says === undefined ? [] : [{ member, says, evidence: identity.evidence.id }];
+      }),
+    ),
+  },
+  "discover/MemberNotMonitored": declareUnmonitoredMembers<SearchSnapshot>((snapshot) =>
     [...(snapshot.layout?.nodes.values() ?? [])]
       .filter(({ id, name }) => !snapshot.nodesById.has(id) && !snapshot.nodes.some((one) => one.name === name))
       .map(({ name, transportAddress }) => ({
@@ -153,4 +215,4 @@ export const availabilityRules: readonly SearchRule[] = [
         evidence: [getLayoutEvidence(snapshot)],
       })),
   ),
-];
+} satisfies FindingGroup<"elasticsearch", SearchSnapshot>;

@@ -1,28 +1,14 @@
 // The blocks that refuse writes while the cluster's colour may be green.
 import { formatNameList } from "../../../../contract/logic/verdicts";
+import type { FindingGroup } from "../../api/findings";
 import { getDetailValue } from "../../shared/rest/details";
+import { checkDiskBlock } from "../diagnostics";
 import { blockIds } from "../readings/layout";
 import { listBlockedIndices } from "../shards";
 import type { SearchSnapshot } from "../snapshot";
-import { type SearchRule, createClusterRule } from "./common";
+import { createClusterRule } from "./common";
 
 type Layout = NonNullable<SearchSnapshot["layout"]>;
-
-const clusterReadOnly = createClusterRule("elasticsearch/ClusterReadOnly", (_layout, { view, master }) => {
-  const has = (id: string): boolean => view?.blockIds.includes(id) === true;
-  if (!has(blockIds.clusterReadOnly) && !has(blockIds.clusterReadOnlyAllowDelete)) return null;
-  const setting = `cluster.blocks.${has(blockIds.clusterReadOnly) ? "read_only" : "read_only_allow_delete"}`;
-  return { facts: { setting }, evidence: master?.view.evidence.id };
-});
-
-const creationBlocked = createClusterRule("elasticsearch/IndexCreationBlocked", (_layout, { view, master }) =>
-  view?.blockIds.includes(blockIds.createIndex) === true ? { facts: {}, evidence: master?.view.evidence.id } : null,
-);
-
-const blockedByDisk = createClusterRule("elasticsearch/IndicesBlockedByDisk", (layout) => {
-  const indices = listBlockedIndices(layout, blockIds.diskFull);
-  return indices.length === 0 ? null : { facts: { count: indices.length, indices: formatNameList(indices) } };
-});
 
 /** Lists the indices that someone has made read-only, apart from a lifecycle policy. */
 function listWriteBlockedIndices(layout: Layout): readonly string[] {
@@ -49,23 +35,55 @@ function splitByRotation(layout: Layout): { readonly rotated: readonly string[];
   return { rotated: blocked.filter(isRotated), current: blocked.filter((index) => !isRotated(index)) };
 }
 
-const writeBlocked = createClusterRule("elasticsearch/IndicesWriteBlocked", (layout) => {
-  const indices = splitByRotation(layout).current;
-  if (indices.length === 0) return null;
-  // A block on a further index is reported again.
-  const dismissalCode = `write-blocks-${indices.length}`;
-  return { facts: { count: indices.length, indices: formatNameList(indices), dismissalCode } };
-});
-
-const rotatedBlocked = createClusterRule("elasticsearch/OldIndicesWriteBlocked", (layout) => {
-  const patterns = [...new Set(splitByRotation(layout).rotated.map(getSeriesPattern))].sort();
-  return patterns.length === 0 ? null : { facts: { patterns: formatNameList(patterns) } };
-});
-
-export const blockRules: readonly SearchRule[] = [
-  clusterReadOnly,
-  creationBlocked,
-  blockedByDisk,
-  writeBlocked,
-  rotatedBlocked,
-];
+export const blockFindings = {
+  "elasticsearch/ClusterReadOnly": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    checks: "states-its-cause",
+    find: createClusterRule((_layout, { view, master }) => {
+      const has = (id: string): boolean => view?.blockIds.includes(id) === true;
+      if (!has(blockIds.clusterReadOnly) && !has(blockIds.clusterReadOnlyAllowDelete)) return null;
+      const setting = `cluster.blocks.${has(blockIds.clusterReadOnly) ? "read_only" : "read_only_allow_delete"}`;
+      return { facts: { setting }, evidence: master?.view.evidence.id };
+    }),
+  },
+  "elasticsearch/IndexCreationBlocked": {
+    level: "degraded",
+    consequences: ["some-clients-refused eventually"],
+    checks: "states-its-cause",
+    find: createClusterRule((_layout, { view, master }) =>
+      view?.blockIds.includes(blockIds.createIndex) === true ? { facts: {}, evidence: master?.view.evidence.id } : null,
+    ),
+  },
+  "elasticsearch/IndicesBlockedByDisk": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: [checkDiskBlock],
+    find: createClusterRule((layout) => {
+      const indices = listBlockedIndices(layout, blockIds.diskFull);
+      return indices.length === 0 ? null : { facts: { count: indices.length, indices: formatNameList(indices) } };
+    }),
+  },
+  "elasticsearch/IndicesWriteBlocked": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+    find: createClusterRule((layout) => {
+      const indices = splitByRotation(layout).current;
+      if (indices.length === 0) return null;
+      // A block on a further index is reported again.
+      const dismissalCode = `write-blocks-${indices.length}`;
+      return { facts: { count: indices.length, indices: formatNameList(indices), dismissalCode } };
+    }),
+  },
+  // A numbered name does not prove a rotation, so it is a warning until it is accepted for those patterns.
+  "elasticsearch/OldIndicesWriteBlocked": {
+    level: "watch",
+    consequences: [],
+    checks: "states-its-cause",
+    find: createClusterRule((layout) => {
+      const patterns = [...new Set(splitByRotation(layout).rotated.map(getSeriesPattern))].sort();
+      return patterns.length === 0 ? null : { facts: { patterns: formatNameList(patterns) } };
+    }),
+  },
+} satisfies FindingGroup<"elasticsearch", SearchSnapshot>;

@@ -1,5 +1,4 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
-import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import type { ManagedLayout } from "../probes";
@@ -22,16 +21,12 @@ interface ClusterDetection {
 
 /** Creates a rule about the whole cluster. Without the shard list it finds nothing, and `ClusterNotRead` says so. */
 export function createClusterRule(
-  code: FindingCode,
   detect: (layout: ManagedLayout, snapshot: SearchSnapshot) => ClusterDetection | null,
 ): SearchRule {
-  return {
-    code,
-    find: (snapshot) => {
-      const found = snapshot.layout && detect(snapshot.layout, snapshot);
-      if (found === null) return [];
-      return [{ ...found, subject: { kind: "cluster" }, evidence: [found.evidence ?? getLayoutEvidence(snapshot)] }];
-    },
+  return (snapshot) => {
+    const found = snapshot.layout && detect(snapshot.layout, snapshot);
+    if (found === null) return [];
+    return [{ ...found, subject: { kind: "cluster" }, evidence: [found.evidence ?? getLayoutEvidence(snapshot)] }];
   };
 }
 

@@ -3,7 +3,7 @@ import { type Message, createMessage } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction } from "../../api/recovery";
-import { findFullDisk } from "../health/load";
+import { findFullDisk } from "../full-disk";
 import { type ClusterSettings, allocationSetting, getAllocationMode } from "../readings/cluster-settings";
 import { createExplanationProbe } from "../readings/explanation";
 import { type Layout, blockIds, formatShard } from "../readings/layout";

@@ -1,6 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import type { FindingCode } from "../../../../contract/model/health";
+import type { FindingGroup } from "../../api/findings";
+import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
+import { peerChecks, processCheck, slowDiskCheck, exitChecks } from "../diagnostics";
 import type { EtcdMemberListEntry } from "../probes";
 import {
   listRespondingMembers,
@@ -13,14 +17,25 @@ import {
   type EtcdMember,
   type EtcdSnapshot,
 } from "../snapshot";
-import { type Rule, cluster, joinMemberNames, createMemberRule } from "./common";
+import { cluster, joinMemberNames, createMemberRule } from "./common";
 
 const listStatusEvidence = ({ members }: EtcdSnapshot): readonly string[] =>
   members.flatMap(({ status, liveness }) => [status.evidence.id, liveness.evidence.id]);
 
-export const availabilityRules: readonly Rule[] = [
-  {
-    code: "etcd/QuorumLost",
+const memberFindingCodes: readonly FindingCode[] = [
+  "etcd/MemberStopped",
+  "etcd/MemberHung",
+  "etcd/MemberCutOff",
+  "etcd/MemberPartlyRead",
+];
+
+export const availabilityFindings = {
+  "etcd/QuorumLost": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || !isMajorityLost(snapshot, 0)) return [];
       const voters = countVoters(snapshot);
@@ -28,8 +43,11 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: listStatusEvidence(snapshot) }];
     },
   },
-  {
-    code: "etcd/AddedVoterMissing",
+  "etcd/AddedVoterMissing": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot, 0) || !isMajorityLost(snapshot)) return [];
       const awaited = listUnstartedVoters(snapshot);
@@ -41,8 +59,12 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: listStatusEvidence(snapshot) }];
     },
   },
-  {
-    code: "etcd/NoLeader",
+  "etcd/NoLeader": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: memberFindingCodes,
+    checks: peerChecks,
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot)) return [];
       const params = { members: joinMemberNames(listRespondingMembers(snapshot)) };
@@ -52,8 +74,13 @@ export const availabilityRules: readonly Rule[] = [
       return [{ ...detection, unconfirmedReason: createMessage("etcd/not-all-seen", { members: unreachableNames }) }];
     },
   },
-  {
-    code: "etcd/TwoLeaders",
+  "etcd/TwoLeaders": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["some-clients-refused now"],
+    explains: ["etcd/LeaderViewsDiffer", "etcd/MemberCutOff"],
+    checks: peerChecks,
     find: (snapshot) => {
       const leaders = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.kind === "leader");
       if (leaders.length < 2) return [];
@@ -65,40 +92,69 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: leaders.map(({ status }) => status.evidence.id) }];
     },
   },
-  createDisagreementRule(
-    "etcd/LeaderViewsDiffer",
-    (snapshot) =>
-      listRespondingMembers(snapshot).flatMap(({ member, memberState, status: { evidence } }) =>
-        memberState.status.leaderId === null
-          ? []
-          : [
-              {
-                member,
-                says: memberState.status.leaderId,
-                shown: getMemberNameById(snapshot, memberState.status.leaderId),
-                evidence: evidence.id,
-              },
-            ],
-      ),
-    { fact: "views" },
-  ),
-  createMemberRule("etcd/WritesStalled", ({ stalledMs }) =>
-    stalledMs === null ? null : { facts: { forMs: stalledMs }, of: "quorumRead" },
-  ),
-  createMemberRule("etcd/MemberStopped", ({ memberState }) =>
-    memberState.kind === "stopped" ? { of: "liveness" } : null,
-  ),
-  createMemberRule("etcd/MemberHung", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-  ),
-  createMemberRule("etcd/MemberNotJoined", (member, snapshot) => {
-    const leader = findEtcdLeader(snapshot);
-    return leader !== null && isRunningOutside(member, leader)
-      ? { facts: { leader: leader.member }, of: "liveness" }
-      : null;
-  }),
-  {
-    code: "etcd/MemberNotRead",
+  "etcd/LeaderViewsDiffer": {
+    level: "degraded",
+    kind: "data",
+    consequences: [],
+    checks: peerChecks,
+    find: createDisagreementRule(
+      (snapshot) =>
+        listRespondingMembers(snapshot).flatMap(({ member, memberState, status: { evidence } }) =>
+          memberState.status.leaderId === null
+            ? []
+            : [
+                {
+                  member,
+                  says: memberState.status.leaderId,
+                  shown: getMemberNameById(snapshot, memberState.status.leaderId),
+                  evidence: evidence.id,
+                },
+              ],
+        ),
+      { fact: "views" },
+    ),
+  },
+  "etcd/WritesStalled": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    explains: ["etcd/NoLeader", "etcd/TwoLeaders", "etcd/LeaderViewsDiffer", "etcd/MemberPartlyRead"],
+    checks: [processCheck, checkDirectories(), slowDiskCheck],
+    find: createMemberRule(({ stalledMs }) =>
+      stalledMs === null ? null : { facts: { forMs: stalledMs }, of: "quorumRead" },
+    ),
+  },
+  "etcd/MemberStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: ["replication-stops now"],
+    checks: exitChecks,
+    find: createMemberRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
+  },
+  // A member that has just started answers no request until it has reached a quorum.
+  "etcd/MemberHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: ["replication-stops now"],
+    checks: [processCheck, ...peerChecks],
+    find: createMemberRule(({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  },
+  "etcd/MemberNotJoined": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    explains: ["etcd/MemberNotRead"],
+    checks: [processCheck, ...peerChecks],
+    find: createMemberRule((member, snapshot) => {
+      const leader = findEtcdLeader(snapshot);
+      return leader !== null && isRunningOutside(member, leader)
+        ? { facts: { leader: leader.member }, of: "liveness" }
+        : null;
+    }),
+  },
+  "etcd/MemberNotRead": {
+    level: "unknown",
+    consequences: [],
     find: (snapshot) =>
       listMembersInUnknownState(snapshot.members).map(({ member, memberState, status }) => ({
         subject: { kind: "member", member },
@@ -110,17 +166,33 @@ export const availabilityRules: readonly Rule[] = [
   },
   // Reports members for which some queries failed, because a problem such as an exhausted quota could otherwise go
   // unnoticed.
-  createProbeFailureRule("etcd/MemberPartlyRead", (snapshot) =>
-    listRespondingMembers(snapshot).map(({ member, members, metrics, liveness, quorumRead, memberState }) => ({
-      member,
-      readings: [members, metrics, liveness, ...(memberState.kind === "learner" ? [] : [quorumRead])],
-    })),
-  ),
-  createMemberRule("etcd/MemberCutOff", (member, snapshot) =>
-    member.memberState.kind === "leaderless" && !isClusterLeaderless(snapshot) ? {} : null,
-  ),
-  createMemberRule("etcd/KeepsRestarting", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
-];
+  "etcd/MemberPartlyRead": {
+    level: "unknown",
+    consequences: [],
+    find: createProbeFailureRule((snapshot) =>
+      listRespondingMembers(snapshot).map(({ member, members, metrics, liveness, quorumRead, memberState }) => ({
+        member,
+        readings: [members, metrics, liveness, ...(memberState.kind === "learner" ? [] : [quorumRead])],
+      })),
+    ),
+  },
+  "etcd/MemberCutOff": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: peerChecks,
+    find: createMemberRule((member, snapshot) =>
+      member.memberState.kind === "leaderless" && !isClusterLeaderless(snapshot) ? {} : null,
+    ),
+  },
+  "etcd/KeepsRestarting": {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    checks: exitChecks,
+    find: createMemberRule((member) => (member.keepsRestarting ? { of: "liveness" } : null)),
+  },
+} satisfies FindingGroup<"etcd", EtcdSnapshot>;
 
 /** A member connects to its peers within seconds of loading its data. */
 const maxJoinMs = 30_000;

@@ -1,9 +1,6 @@
 import type { AffectedResource } from "../../../../contract/model/health";
-import { type FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
-import { type EtcdMember, type EtcdSnapshot } from "../snapshot";
-
-export type Rule = FindingRule<EtcdSnapshot>;
+import type { EtcdMember, EtcdSnapshot } from "../snapshot";
 
 export const cluster: AffectedResource = { kind: "cluster" };
 export const joinMemberNames = (members: readonly EtcdMember[]): string =>

@@ -1,5 +1,8 @@
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { findHashesAtSameRevision, listHashMismatches, findRevisionMismatch } from "../consistency";
+import { processCheck, slowDiskCheck, peerChecks } from "../diagnostics";
+import { checkQuotaHolder } from "../diagnostics/quota";
 import {
   listAlarms,
   listRespondingMembers,
@@ -8,7 +11,7 @@ import {
   getQuotaBytes,
   type EtcdSnapshot,
 } from "../snapshot";
-import { type Rule, cluster, createMemberRule } from "./common";
+import { cluster, createMemberRule } from "./common";
 
 const mebibyte = 1 << 20;
 const quotaWatchRatio = 0.8;
@@ -19,11 +22,26 @@ const lagWatchEntries = 1_000;
 /** The number of committed but unapplied Raft entries at which etcd starts rejecting writes. */
 const unappliedDegradedEntries = 5_000;
 
-export const dataRules: readonly Rule[] = [
-  { code: "etcd/AlarmNoSpace", find: (snapshot) => detectAlarms(snapshot, "NOSPACE") },
-  { code: "etcd/AlarmCorrupt", find: (snapshot) => detectAlarms(snapshot, "CORRUPT") },
-  {
-    code: "etcd/KeysDiffer",
+export const dataFindings = {
+  "etcd/AlarmNoSpace": {
+    level: "critical",
+    traits: ["whole-cluster"],
+    consequences: ["clients-refused now"],
+    checks: [checkQuotaHolder],
+    find: (snapshot) => detectAlarms(snapshot, "NOSPACE"),
+  },
+  "etcd/AlarmCorrupt": {
+    level: "critical",
+    kind: "data",
+    consequences: ["clients-refused now", "data-lost now"],
+    checks: "states-its-cause",
+    find: (snapshot) => detectAlarms(snapshot, "CORRUPT"),
+  },
+  "etcd/KeysDiffer": {
+    level: "critical",
+    kind: "data",
+    consequences: { usually: ["data-lost unchecked"], ifCritical: ["data-lost now"] },
+    checks: "states-its-cause",
     find: (snapshot) => {
       const compared = findHashesAtSameRevision(snapshot);
       if (compared === null || new Set(compared.map(({ hash }) => hash.hash)).size < 2) return [];
@@ -45,8 +63,11 @@ export const dataRules: readonly Rule[] = [
       ];
     },
   },
-  {
-    code: "etcd/RevisionsDiffer",
+  "etcd/RevisionsDiffer": {
+    level: "critical",
+    kind: "data",
+    consequences: ["data-lost now"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const seen = findRevisionMismatch(snapshot);
       if (seen === null) return [];
@@ -59,32 +80,54 @@ export const dataRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: responding.map(({ status }) => status.evidence.id) }];
     },
   },
-  createMemberRule("etcd/QuotaNear", (member) => {
-    const quotaBytes = getQuotaBytes(member);
-    if (member.status.kind !== "value" || quotaBytes === null || quotaBytes === 0) return null;
-    const { dbBytes } = member.status.value;
-    const ratio = dbBytes / quotaBytes;
-    if (ratio < quotaWatchRatio) return null;
-    return { facts: { dbBytes, quotaBytes }, level: ratio >= quotaDegradedRatio ? "degraded" : "watch" };
-  }),
-  createMemberRule("etcd/Fragmented", ({ status }) => {
-    if (status.kind !== "value" || status.value.dbBytes < fragmentedBytes) return null;
-    const { dbBytes, dbInUseBytes } = status.value;
-    return dbInUseBytes / dbBytes < fragmentedRatio ? { facts: { dbBytes, dbInUseBytes } } : null;
-  }),
-  createMemberRule("etcd/MemberBehind", (member, snapshot) => {
-    const leader = findEtcdLeader(snapshot);
-    if (leader === null || !("status" in member.memberState)) return null;
-    const behind = leader.memberState.status.index - member.memberState.status.index;
-    return behind > lagWatchEntries ? { facts: { behind, leader: leader.member } } : null;
-  }),
-  createMemberRule("etcd/ApplyBehind", ({ status }) => {
-    if (status.kind !== "value") return null;
-    const unapplied = status.value.index - status.value.appliedIndex;
-    if (unapplied <= lagWatchEntries) return null;
-    return { facts: { unapplied }, level: unapplied > unappliedDegradedEntries ? "degraded" : "watch" };
-  }),
-];
+  "etcd/QuotaNear": {
+    level: "watch",
+    consequences: ["clients-refused eventually"],
+    checks: [checkQuotaHolder],
+    find: createMemberRule((member) => {
+      const quotaBytes = getQuotaBytes(member);
+      if (member.status.kind !== "value" || quotaBytes === null || quotaBytes === 0) return null;
+      const { dbBytes } = member.status.value;
+      const ratio = dbBytes / quotaBytes;
+      if (ratio < quotaWatchRatio) return null;
+      return { facts: { dbBytes, quotaBytes }, level: ratio >= quotaDegradedRatio ? "degraded" : "watch" };
+    }),
+  },
+  "etcd/Fragmented": {
+    level: "watch",
+    consequences: [],
+    find: createMemberRule(({ status }) => {
+      if (status.kind !== "value" || status.value.dbBytes < fragmentedBytes) return null;
+      const { dbBytes, dbInUseBytes } = status.value;
+      return dbInUseBytes / dbBytes < fragmentedRatio ? { facts: { dbBytes, dbInUseBytes } } : null;
+    }),
+  },
+  "etcd/MemberBehind": {
+    level: "watch",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: [],
+    checks: [processCheck, slowDiskCheck, ...peerChecks],
+    find: createMemberRule((member, snapshot) => {
+      const leader = findEtcdLeader(snapshot);
+      if (leader === null || !("status" in member.memberState)) return null;
+      const behind = leader.memberState.status.index - member.memberState.status.index;
+      return behind > lagWatchEntries ? { facts: { behind, leader: leader.member } } : null;
+    }),
+  },
+  "etcd/ApplyBehind": {
+    level: "watch",
+    kind: "data",
+    consequences: ["some-clients-refused eventually"],
+    checks: [processCheck, slowDiskCheck],
+    find: createMemberRule(({ status }) => {
+      if (status.kind !== "value") return null;
+      const unapplied = status.value.index - status.value.appliedIndex;
+      if (unapplied <= lagWatchEntries) return null;
+      return { facts: { unapplied }, level: unapplied > unappliedDegradedEntries ? "degraded" : "watch" };
+    }),
+  },
+} satisfies FindingGroup<"etcd", EtcdSnapshot>;
 
 function detectAlarms(snapshot: EtcdSnapshot, kind: string): readonly DetectedProblem[] {
   return listAlarms(snapshot)

@@ -1,6 +1,9 @@
-import { type MessageParam } from "../../../../contract/i18n/message";
-import { type EtcdMember } from "../snapshot";
-import { type Rule, createMemberRule } from "./common";
+import type { MessageParam } from "../../../../contract/i18n/message";
+import type { FindingGroup } from "../../api/findings";
+import { checkFileHolder } from "../../shared/investigate/check-clients";
+import { slowDiskCheck, peerChecks } from "../diagnostics";
+import type { EtcdMember, EtcdSnapshot } from "../snapshot";
+import { createMemberRule } from "./common";
 
 const fsyncWatchMs = 500;
 const fsyncDegradedMs = 1_000;
@@ -12,49 +15,84 @@ const leaderChangesThreshold = 4;
 const maxPendingProposals = 100;
 const maxFailedPerSecond = 5;
 
-export const loadRules: readonly Rule[] = [
-  createMemberRule("etcd/FsyncSlow", (member) => {
-    const upToMs = member.since?.fsyncMs ?? null;
-    if (upToMs === null || upToMs < fsyncWatchMs) return null;
-    return {
-      facts: toDurationParams(upToMs, member, "fsync"),
-      level: upToMs >= fsyncDegradedMs ? "degraded" : "watch",
-      of: "metrics",
-    };
-  }),
-  createMemberRule("etcd/CommitSlow", (member) => {
-    const upToMs = member.since?.commitMs ?? null;
-    return upToMs === null || upToMs < commitWatchMs
-      ? null
-      : { facts: toDurationParams(upToMs, member, "commit"), of: "metrics" };
-  }),
-  createMemberRule("etcd/LeaderChanging", ({ elections }) =>
-    elections !== null && elections.changes >= leaderChangesThreshold
-      ? { facts: { changes: elections.changes, withinMs: elections.withinMs }, of: "metrics" }
-      : null,
-  ),
-  createMemberRule("etcd/PeersSlow", (member) => {
-    const upToMs = member.elections?.roundTripMs ?? null;
-    return upToMs === null || upToMs <= roundTripWatchMs
-      ? null
-      : { facts: toDurationParams(upToMs, member, "roundTrip"), of: "metrics" };
-  }),
-  createMemberRule("etcd/ProposalsFailing", ({ since }) =>
-    since !== null && since.proposalsFailed / since.seconds > maxFailedPerSecond
-      ? { facts: { failed: since.proposalsFailed, seconds: Math.round(since.seconds) }, of: "metrics" }
-      : null,
-  ),
-  createMemberRule("etcd/ProposalsPending", ({ metrics }) => {
-    const pending = metrics.kind === "value" ? metrics.value.proposalsPending : null;
-    return pending !== null && pending > maxPendingProposals ? { facts: { pending }, of: "metrics" } : null;
-  }),
-  createMemberRule("etcd/FilesNearLimit", ({ metrics }) => {
-    if (metrics.kind !== "value") return null;
-    const { openFiles, maxFiles } = metrics.value;
-    if (openFiles === null || maxFiles === null || openFiles / maxFiles < filesWatchRatio) return null;
-    return { facts: { openFiles, maxFiles }, of: "metrics" };
-  }),
-];
+export const loadFindings = {
+  "etcd/FsyncSlow": {
+    level: "watch",
+    consequences: [],
+    checks: "states-its-cause",
+    find: createMemberRule((member) => {
+      const upToMs = member.since?.fsyncMs ?? null;
+      if (upToMs === null || upToMs < fsyncWatchMs) return null;
+      return {
+        facts: toDurationParams(upToMs, member, "fsync"),
+        level: upToMs >= fsyncDegradedMs ? "degraded" : "watch",
+        of: "metrics",
+      };
+    }),
+  },
+  "etcd/CommitSlow": {
+    level: "watch",
+    consequences: [],
+    checks: [],
+    find: createMemberRule((member) => {
+      const upToMs = member.since?.commitMs ?? null;
+      return upToMs === null || upToMs < commitWatchMs
+        ? null
+        : { facts: toDurationParams(upToMs, member, "commit"), of: "metrics" };
+    }),
+  },
+  "etcd/LeaderChanging": {
+    level: "watch",
+    consequences: [],
+    checks: [slowDiskCheck, ...peerChecks],
+    find: createMemberRule(({ elections }) =>
+      elections !== null && elections.changes >= leaderChangesThreshold
+        ? { facts: { changes: elections.changes, withinMs: elections.withinMs }, of: "metrics" }
+        : null,
+    ),
+  },
+  "etcd/PeersSlow": {
+    level: "watch",
+    consequences: [],
+    checks: [],
+    find: createMemberRule((member) => {
+      const upToMs = member.elections?.roundTripMs ?? null;
+      return upToMs === null || upToMs <= roundTripWatchMs
+        ? null
+        : { facts: toDurationParams(upToMs, member, "roundTrip"), of: "metrics" };
+    }),
+  },
+  "etcd/ProposalsFailing": {
+    level: "watch",
+    consequences: ["some-clients-refused now"],
+    checks: [],
+    find: createMemberRule(({ since }) =>
+      since !== null && since.proposalsFailed / since.seconds > maxFailedPerSecond
+        ? { facts: { failed: since.proposalsFailed, seconds: Math.round(since.seconds) }, of: "metrics" }
+        : null,
+    ),
+  },
+  "etcd/ProposalsPending": {
+    level: "watch",
+    consequences: [],
+    checks: [],
+    find: createMemberRule(({ metrics }) => {
+      const pending = metrics.kind === "value" ? metrics.value.proposalsPending : null;
+      return pending !== null && pending > maxPendingProposals ? { facts: { pending }, of: "metrics" } : null;
+    }),
+  },
+  "etcd/FilesNearLimit": {
+    level: "watch",
+    consequences: ["some-clients-refused eventually"],
+    checks: [checkFileHolder],
+    find: createMemberRule(({ metrics }) => {
+      if (metrics.kind !== "value") return null;
+      const { openFiles, maxFiles } = metrics.value;
+      if (openFiles === null || maxFiles === null || openFiles / maxFiles < filesWatchRatio) return null;
+      return { facts: { openFiles, maxFiles }, of: "metrics" };
+    }),
+  },
+} satisfies FindingGroup<"etcd", EtcdSnapshot>;
 
 /**
  * Builds the message parameters for a latency taken from a histogram. The last bucket has no upper bound, so an

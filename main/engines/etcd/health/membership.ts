@@ -1,46 +1,69 @@
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
+import { serverFindings } from "../../shared/findings";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { createDisagreementRule } from "../../shared/health/member-rule";
-import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
+import { peerChecks } from "../diagnostics";
 import type { MemberStatus } from "../probes";
 import { isMemberRemoved, listRespondingMembers, type EtcdSnapshot } from "../snapshot";
-import { type Rule, joinMemberNames, createMemberRule } from "./common";
+import { joinMemberNames, createMemberRule } from "./common";
 
-export const membershipRules: readonly Rule[] = [
-  createMemberRule("etcd/ClusterIdDiffers", ({ memberState }, snapshot) =>
-    memberState.kind === "elsewhere"
-      ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
-      : null,
-  ),
-  createMemberRule("etcd/MemberRemoved", (member, snapshot) =>
-    isMemberRemoved(snapshot, member) ? { of: "members" } : null,
-  ),
-  {
-    code: "etcd/MemberNeverStarted",
+export const membershipFindings = {
+  "etcd/ClusterIdDiffers": {
+    level: "critical",
+    kind: "data",
+    consequences: ["data-lost eventually", "replication-stops now"],
+    checks: "states-its-cause",
+    find: createMemberRule(({ memberState }, snapshot) =>
+      memberState.kind === "elsewhere"
+        ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
+        : null,
+    ),
+  },
+  "etcd/MemberRemoved": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
+    find: createMemberRule((member, snapshot) => (isMemberRemoved(snapshot, member) ? { of: "members" } : null)),
+  },
+  "etcd/MemberNeverStarted": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
     find: (snapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name === ""),
   },
-  markAsUnmonitoredMemberRule({
-    code: "etcd/MemberUnknownHere",
+  "etcd/MemberUnknownHere": {
+    level: "watch",
+    consequences: [],
+    findsUnmonitored: true,
     find: (snapshot: EtcdSnapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name !== ""),
-  }),
-  createDisagreementRule("etcd/MemberListsDiffer", ({ members }) =>
-    members.flatMap(({ member, memberState, members: { evidence, ...list } }) =>
-      list.kind === "value" && memberState.kind !== "elsewhere"
-        ? [
-            {
-              member,
-              says: JSON.stringify(list.value.map(({ id }) => id)),
-              shown: list.value.length,
-              evidence: evidence.id,
-            },
-          ]
-        : [],
+  },
+  "etcd/MemberListsDiffer": {
+    level: "degraded",
+    kind: "data",
+    consequences: [],
+    checks: peerChecks,
+    find: createDisagreementRule(({ members }) =>
+      members.flatMap(({ member, memberState, members: { evidence, ...list } }) =>
+        list.kind === "value" && memberState.kind !== "elsewhere"
+          ? [
+              {
+                member,
+                says: JSON.stringify(list.value.map(({ id }) => id)),
+                shown: list.value.length,
+                evidence: evidence.id,
+              },
+            ]
+          : [],
+      ),
     ),
-  ),
-  {
-    code: "etcd/PeerAddressOutdated",
+  },
+  "etcd/PeerAddressOutdated": {
+    level: "watch",
+    consequences: [],
+    checks: [],
     find: ({ members: all }) =>
       detectOutdatedPeerAddresses(
         all.map(({ member, id, members, membersBefore }) => ({
@@ -53,22 +76,34 @@ export const membershipRules: readonly Rule[] = [
           new Map(list.map(({ id, clientUrls, peerUrls }) => [id, [...clientUrls, ...peerUrls].toSorted().join(", ")])),
       ),
   },
-  createMemberRule("etcd/AdvertisesLoopback", ({ id, node }, { listed, members }) => {
-    const urls = listed?.find((one) => one.id === id)?.clientUrls ?? [];
-    return areAllLocal(urls) && members.some((other) => other.node !== node)
-      ? { facts: { address: urls.join(", ") }, of: "members" }
-      : null;
-  }),
-  createMemberRule("etcd/PeerUrlIsLoopback", ({ id, node }, { listed, members }) => {
-    const urls = listed?.find((one) => one.id === id)?.peerUrls ?? [];
-    // If all peer URLs are local, the members share one machine or talk through local proxies.
-    const isOdd = areAllLocal(urls) && listed?.some(({ peerUrls }) => !areAllLocal(peerUrls)) === true;
-    return isOdd && members.some((other) => other.node !== node)
-      ? { facts: { address: urls.join(", ") }, of: "members" }
-      : null;
-  }),
-  {
-    code: "etcd/MembersShareAddress",
+  "etcd/AdvertisesLoopback": {
+    level: "degraded",
+    consequences: ["some-clients-refused on-failure"],
+    checks: "states-its-cause",
+    find: createMemberRule(({ id, node }, { listed, members }) => {
+      const urls = listed?.find((one) => one.id === id)?.clientUrls ?? [];
+      return areAllLocal(urls) && members.some((other) => other.node !== node)
+        ? { facts: { address: urls.join(", ") }, of: "members" }
+        : null;
+    }),
+  },
+  "etcd/PeerUrlIsLoopback": {
+    level: "degraded",
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
+    find: createMemberRule(({ id, node }, { listed, members }) => {
+      const urls = listed?.find((one) => one.id === id)?.peerUrls ?? [];
+      // If all peer URLs are local, the members share one machine or talk through local proxies.
+      const isOdd = areAllLocal(urls) && listed?.some(({ peerUrls }) => !areAllLocal(peerUrls)) === true;
+      return isOdd && members.some((other) => other.node !== node)
+        ? { facts: { address: urls.join(", ") }, of: "members" }
+        : null;
+    }),
+  },
+  // The level is low, because all members may advertise a load balancer on purpose.
+  "etcd/MembersShareAddress": {
+    level: "watch",
+    consequences: [],
     find: ({ listed, members }) =>
       detectDuplicateAddresses(
         (listed ?? []).flatMap(({ id, clientUrls }) => {
@@ -78,8 +113,11 @@ export const membershipRules: readonly Rule[] = [
         }),
       ),
   },
-  createDisagreementRule("etcd/VersionsDiffer", (snapshot) => listStatusValues(snapshot, ({ version }) => version)),
-];
+  "etcd/VersionsDiffer": {
+    ...serverFindings.VersionsDiffer,
+    find: createDisagreementRule((snapshot) => listStatusValues(snapshot, ({ version }) => version)),
+  },
+} satisfies FindingGroup<"etcd", EtcdSnapshot>;
 
 /** Extracts one value from each responding member's status. */
 function listStatusValues(snapshot: EtcdSnapshot, getValue: (status: MemberStatus) => string) {

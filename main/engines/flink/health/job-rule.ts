@@ -1,4 +1,3 @@
-import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { listActiveJobsWithMemory, nameJobInFinding, type ActiveJob } from "../jobs";
 import type { FlinkSnapshot, Job } from "../model";
@@ -24,31 +23,23 @@ export function describeJobProblem(
 
 /** Creates a rule that checks each job that has not ended. */
 export function createJobRule(
-  code: FindingCode,
   detect: (job: ActiveJob, snapshot: FlinkSnapshot) => Detection | null,
 ): FindingRule<FlinkSnapshot> {
-  return {
-    code,
-    find: (snapshot) =>
-      listActiveJobsWithMemory(snapshot).flatMap((job) => {
-        const seen = detect(job, snapshot);
-        return seen === null ? [] : [describeJobProblem(snapshot, job, seen)];
-      }),
-  };
+  return (snapshot) =>
+    listActiveJobsWithMemory(snapshot).flatMap((job) => {
+      const seen = detect(job, snapshot);
+      return seen === null ? [] : [describeJobProblem(snapshot, job, seen)];
+    });
 }
 
 /** Creates a rule about the whole cluster. */
 export function createClusterRule(
-  code: FindingCode,
   detect: (snapshot: FlinkSnapshot) => (Detection & Partial<Pick<DetectedProblem, "evidence">>) | null,
 ): FindingRule<FlinkSnapshot> {
-  return {
-    code,
-    find: (snapshot) => {
-      const seen = detect(snapshot);
-      return seen === null
-        ? []
-        : [{ subject: { kind: "cluster" }, facts: {}, evidence: [snapshot.reportEvidence], ...seen }];
-    },
+  return (snapshot) => {
+    const seen = detect(snapshot);
+    return seen === null
+      ? []
+      : [{ subject: { kind: "cluster" }, facts: {}, evidence: [snapshot.reportEvidence], ...seen }];
   };
 }

@@ -1,40 +1,20 @@
-// The rules about regions, writes and replication.
-import type { FindingCode } from "../../../../contract/model/health";
+// The findings about regions.
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { FindingRule } from "../../api/rules";
+import { selectLeaders } from "../../shared/investigate/causes";
+import { checkLogs } from "../../shared/investigate/check-logs";
 import { compareVersionToBound } from "../../shared/versions";
-import { getValue } from "../probes";
-import type { ReplicationQueue } from "../readings/beans";
+import { checkSessionWait, regionChecks, checkReplayInTime } from "../diagnostics";
 import {
   countUnservedRegions,
-  isBalancerOn,
   listUnknownServers,
   selectUnmonitored,
   type Daemon,
   type HbaseSnapshot,
 } from "../snapshot";
-import { assessRegionCounts } from "../views/balance";
-import { eachDaemon, eachServer } from "./daemons";
-
-type Detection = Omit<DetectedProblem, "subject" | "evidence"> & { readonly object?: string };
-
-/** Creates a rule on what the active Master reports. A detection with an `object` is about that table or peer. */
-function ofCluster(
-  code: FindingCode,
-  detect: (snapshot: HbaseSnapshot, leader: Daemon) => readonly Detection[],
-): FindingRule<HbaseSnapshot> {
-  const find = (snapshot: HbaseSnapshot): readonly DetectedProblem[] => {
-    const { leader } = snapshot;
-    if (leader === null) return [];
-    const evidence = [leader.answer, leader.readings.status].flatMap((one) => one?.evidence.id ?? []);
-    return detect(snapshot, leader).map(({ object, ...rest }) => ({
-      ...rest,
-      subject: object === undefined ? { kind: "cluster" } : { kind: "object", object, member: leader.member },
-      evidence,
-    }));
-  };
-  return { code, find };
-}
+import { ofCluster } from "./cluster-rule";
+import { eachDaemon } from "./daemons";
 
 /** Replaying a server's logs and opening its regions normally take less than this. */
 const replayMs = 3 * 60_000;
@@ -43,43 +23,61 @@ const longTransitionMs = 5 * 60_000;
 /** The default of `hbase.metrics.rit.stuck.warning.threshold`. */
 const stuckAfterMs = 60_000;
 
-const availabilityRules = [
-  ofCluster("hbase/RegionsRecovering", ({ recoveringMs }, { memberConfig }) => {
-    if (recoveringMs === null) return [];
-    const timeoutMs = memberConfig.settings.sessionTimeoutMs;
-    const facts = { timeoutMs };
-    return [recoveringMs > timeoutMs + replayMs ? { facts, level: "critical" } : { facts, isBriefOutage: true }];
-  }),
-  ofCluster("hbase/RegionsClosed", ({ closed }) => closed.map((one) => ({ object: one.table, facts: { ...one } }))),
-  ofCluster("hbase/RegionsStuck", ({ metrics, status, transitionsMs }) => {
-    const lasting = transitionsMs.filter((ms) => ms > stuckAfterMs);
-    const overdue = Math.max(lasting.length, metrics?.inTransition?.overdue ?? 0);
-    const oldestMs = lasting.reduce((one, other) => Math.max(one, other), metrics?.inTransition?.oldestMs ?? 0);
-    // The Master renews its count only once a minute.
-    if (overdue === 0 || status?.inTransition.length === 0) return [];
-    const regions = formatNameList(
-      status?.inTransition.map(({ table, region, state }) => `${table} ${region} (${state})`) ?? [],
-    );
-    const tables = formatNameList([...new Set(status?.inTransition.map(({ table }) => table))]);
-    return [
-      {
-        facts: {
-          count: overdue,
-          oldestMs,
-          regions: regions || "?",
-          ...(status && { tables, headline: "hbase/RegionsStuck.tables" }),
+const availabilityFindings = {
+  "hbase/RegionsRecovering": {
+    level: "degraded",
+    traits: ["absence-effect", "interruption", "run-effect"],
+    consequences: ["some-clients-refused now"],
+    checks: [checkSessionWait, ...regionChecks, checkReplayInTime],
+    find: ofCluster(({ recoveringMs }, { memberConfig }) => {
+      if (recoveringMs === null) return [];
+      const timeoutMs = memberConfig.settings.sessionTimeoutMs;
+      const facts = { timeoutMs };
+      return [recoveringMs > timeoutMs + replayMs ? { facts, level: "critical" } : { facts, isBriefOutage: true }];
+    }),
+  },
+  "hbase/RegionsClosed": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+    find: ofCluster(({ closed }) => closed.map((one) => ({ object: one.table, facts: { ...one } }))),
+  },
+  "hbase/RegionsStuck": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: regionChecks,
+    find: ofCluster(({ metrics, status, transitionsMs }) => {
+      const lasting = transitionsMs.filter((ms) => ms > stuckAfterMs);
+      const overdue = Math.max(lasting.length, metrics?.inTransition?.overdue ?? 0);
+      const oldestMs = lasting.reduce((one, other) => Math.max(one, other), metrics?.inTransition?.oldestMs ?? 0);
+      // The Master renews its count only once a minute.
+      if (overdue === 0 || status?.inTransition.length === 0) return [];
+      const regions = formatNameList(
+        status?.inTransition.map(({ table, region, state }) => `${table} ${region} (${state})`) ?? [],
+      );
+      const tables = formatNameList([...new Set(status?.inTransition.map(({ table }) => table))]);
+      return [
+        {
+          facts: {
+            count: overdue,
+            oldestMs,
+            regions: regions || "?",
+            ...(status && { tables, headline: "hbase/RegionsStuck.tables" }),
+          },
+          level: oldestMs > longTransitionMs ? "critical" : "degraded",
         },
-        level: oldestMs > longTransitionMs ? "critical" : "degraded",
-      },
-    ];
-  }),
-  ofCluster("hbase/RegionsNotChecked", (_snapshot, { memberConfig }) =>
-    memberConfig.settings.kerberos ? [{ facts: {} }] : [],
-  ),
-];
+      ];
+    }),
+  },
+  "hbase/RegionsNotChecked": {
+    level: "watch",
+    consequences: [],
+    find: ofCluster((_snapshot, { memberConfig }) => (memberConfig.settings.kerberos ? [{ facts: {} }] : [])),
+  },
+} satisfies FindingGroup<"hbase", HbaseSnapshot>;
 
-function createReportRule(code: FindingCode, name: "holes" | "overlaps"): FindingRule<HbaseSnapshot> {
-  return ofCluster(code, ({ metrics }, { memberConfig }) => {
+function createReportRule(name: "holes" | "overlaps"): FindingRule<HbaseSnapshot> {
+  return ofCluster(({ metrics }, { memberConfig }) => {
     const count = metrics?.report[name] ?? 0;
     return count === 0 ? [] : [{ facts: { count, everyMs: memberConfig.settings.catalogScanMs } }];
   });
@@ -98,112 +96,47 @@ function detectUnknownServers(snapshot: HbaseSnapshot, master: Daemon): boolean 
   return (isListed || !hasList) && (countUnservedRegions(snapshot) ?? 1) > 0;
 }
 
-const consistencyRules = [
-  createReportRule("hbase/RegionHoles", "holes"),
-  createReportRule("hbase/RegionOverlaps", "overlaps"),
-  eachDaemon("hbase/RegionsOnUnknownServers", (one, snapshot) => {
-    if (!detectUnknownServers(snapshot, one)) return null;
-    const servers = listUnknownServers(snapshot).slice(0, 5).join("; ");
-    // The RPC of HBase 2.4 and older has no such list.
-    return { facts: servers === "" ? { servers, headline: "hbase/RegionsOnUnknownServers.unnamed" } : { servers } };
-  }),
-];
-
-/** HBase's guide advises up to 200 regions for a server. */
-const maxRegions = 1_000;
-const hotPerSecond = 1_000;
-
-const loadRules = [
-  eachServer("hbase/WritesBlocked", ({ lately }) =>
-    lately.refusedWrites || lately.blockedWrites
-      ? { facts: { scope: lately.refusedWrites ? "region" : "server" } }
-      : null,
-  ),
-  eachServer("hbase/CallsRejected", ({ lately }) => (lately.rejectedCalls ? {} : null)),
-  eachServer("hbase/CompactionBehind", ({ readings, memberConfig }) => {
-    const [files, limit] = [getValue(readings.server)?.maxStoreFiles ?? 0, memberConfig.settings.blockingStoreFiles];
-    return files > limit ? { facts: { files, limit } } : null;
-  }),
-  eachServer("hbase/TooManyRegions", ({ readings }) => {
-    const count = getValue(readings.server)?.regionCount ?? 0;
-    return count > maxRegions ? { facts: { count } } : null;
-  }),
-];
-
-const balanceRules = [
-  ofCluster("hbase/BalancerOff", (snapshot) => (isBalancerOn(snapshot) === false ? [{ facts: {} }] : [])),
-  ofCluster("hbase/RegionsUneven", (snapshot) =>
-    assessRegionCounts(snapshot).verdict === "skewed" ? [{ facts: {} }] : [],
-  ),
-  ofCluster("hbase/HotRegion", ({ servers }) => {
-    const total = servers.reduce((sum, { busiestRegion }) => sum + (busiestRegion?.perSecond ?? 0), 0);
-    return servers.flatMap(({ member, busiestRegion }) => {
-      if (busiestRegion === null || busiestRegion.perSecond < Math.max(hotPerSecond, 0.8 * total)) return [];
-      const [table = "", region = ""] = busiestRegion.region.split(",");
-      return [{ object: table, facts: { member, table, region, perSecond: Math.round(busiestRegion.perSecond) } }];
-    });
-  }),
-];
-
-/** A log is rolled every hour, so a queue that is shipped never holds one that is much older. */
-function isBehind({ walCount, oldestWalMs, isConnecting }: ReplicationQueue): boolean {
-  const ageMs = oldestWalMs ?? 0;
-  return walCount > 10 || (walCount > 1 && ageMs > 75 * 60_000) || (isConnecting && ageMs > 60_000);
-}
-
-export function listQueuesByPeer({
-  servers,
-}: HbaseSnapshot): ReadonlyMap<string, readonly (ReplicationQueue & { member: string })[]> {
-  const queues = servers.flatMap(({ member, readings }) =>
-    (getValue(readings.replication) ?? []).map((one) => ({ ...one, member })),
-  );
-  const peers = new Set(queues.map(({ peer }) => peer));
-  return new Map([...peers].map((peer) => [peer, queues.filter((one) => one.peer === peer)]));
-}
-
-const maxOldWalBytes = 10 * 2 ** 30;
-
-const replicationRules = [
-  ofCluster("hbase/ReplicationBehind", (snapshot, { readings }) =>
-    [...listQueuesByPeer(snapshot)].flatMap(([peer, queues]) => {
-      const behind = queues.filter(isBehind);
-      if (behind.length === 0 || getValue(readings.disabledPeers)?.includes(peer) === true) return [];
-      const count = queues.reduce((sum, { walCount }) => sum + walCount, 0);
-      return [
-        {
-          object: peer,
-          facts: {
-            peer,
-            count,
-            members: behind
-              .slice(0, 3)
-              .map(({ member }) => member)
-              .join(", "),
-          },
-        },
-      ];
+const consistencyFindings = {
+  "hbase/RegionHoles": {
+    level: "critical",
+    kind: "data",
+    consequences: ["some-clients-refused now"],
+    checks: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,40}hole=/ })],
+    find: createReportRule("holes"),
+  },
+  "hbase/RegionOverlaps": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["data-lost eventually"],
+    checks: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,2000}overlap=/ })],
+    find: createReportRule("overlaps"),
+  },
+  "hbase/RegionsOnUnknownServers": {
+    level: "critical",
+    kind: "data",
+    consequences: ["some-clients-refused now"],
+    explains: ["hbase/MasterStarting"],
+    checks: "states-its-cause",
+    find: eachDaemon((one, snapshot) => {
+      if (!detectUnknownServers(snapshot, one)) return null;
+      const servers = listUnknownServers(snapshot).slice(0, 5).join("; ");
+      // The RPC of HBase 2.4 and older has no such list.
+      return { facts: servers === "" ? { servers, headline: "hbase/RegionsOnUnknownServers.unnamed" } : { servers } };
     }),
-  ),
-  ofCluster("hbase/PeerDisabled", (_snapshot, { readings }) =>
-    (getValue(readings.disabledPeers) ?? []).map((peer) => ({ object: peer, facts: { peer } })),
-  ),
-  // They are kept for ten minutes, so a busy cluster always has some.
-  ofCluster("hbase/OldWalsLarge", ({ metrics, servers }) => {
-    const bytes = metrics?.oldWalBytes ?? 0;
-    return bytes > maxOldWalBytes * Math.max(1, servers.length / 2) ? [{ facts: { bytes } }] : [];
-  }),
-];
+  },
+} satisfies FindingGroup<"hbase", HbaseSnapshot>;
 
-export const regionRules: readonly FindingRule<HbaseSnapshot>[] = [
-  ...availabilityRules,
-  ofCluster("hbase/DeadServerListed", ({ servers, status, metrics }) =>
-    selectUnmonitored(servers, (status ?? metrics)?.dead ?? []).map((address) => ({
-      object: address,
-      facts: { name: address.replace(",", ":") },
-    })),
-  ),
-  ...consistencyRules,
-  ...loadRules,
-  ...balanceRules,
-  ...replicationRules,
-];
+export const regionFindings = {
+  ...availabilityFindings,
+  "hbase/DeadServerListed": {
+    level: "watch",
+    consequences: [],
+    find: ofCluster(({ servers, status, metrics }) =>
+      selectUnmonitored(servers, (status ?? metrics)?.dead ?? []).map((address) => ({
+        object: address,
+        facts: { name: address.replace(",", ":") },
+      })),
+    ),
+  },
+  ...consistencyFindings,
+} satisfies FindingGroup<"hbase", HbaseSnapshot>;

@@ -3,7 +3,7 @@ import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../..
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { extractMetric } from "../../shared/views/metric-values";
-import { listQueuesByPeer } from "../health/regions";
+import { listQueuesByPeer } from "../health/replication";
 import { getValue } from "../probes";
 import { reportCounts } from "../readings/beans";
 import { type Daemon, type HbaseSnapshot, isDown } from "../snapshot";

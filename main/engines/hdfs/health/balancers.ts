@@ -1,14 +1,16 @@
+import type { FindingGroup } from "../../api/findings";
 import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove } from "../views/utilization";
-import { findActiveNameNode } from "../snapshot";
-import { each, type HdfsHealthRule } from "./rules";
+import { findActiveNameNode, type HdfsSnapshot } from "../snapshot";
+import { each } from "./rules";
 
 /**
  * Health rules that report the progress of a running HDFS balancer or disk balancer, whether or not Evenkeel started
  * it.
  */
-export const balancerProgressRules: readonly HdfsHealthRule[] = [
-  {
-    code: "hdfs/BalancerRunning",
+export const balancerProgressFindings = {
+  "hdfs/BalancerRunning": {
+    level: "watch",
+    consequences: [],
     find: (snapshot) => {
       const [balancers, active] = [listRunningBalancers(snapshot), findActiveNameNode(snapshot)];
       const leftBytes = balancers.length === 0 ? null : estimateBytesToMove(snapshot, balancers[0]?.points);
@@ -20,8 +22,12 @@ export const balancerProgressRules: readonly HdfsHealthRule[] = [
       }));
     },
   },
-  each("hdfs/DiskBalancerRunning", (daemon) => {
-    const plan = getDiskBalancerPlan(daemon);
-    return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
-  }),
-];
+  "hdfs/DiskBalancerRunning": {
+    level: "watch",
+    consequences: [],
+    find: each((daemon) => {
+      const plan = getDiskBalancerPlan(daemon);
+      return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
+    }),
+  },
+} satisfies FindingGroup<"hdfs", HdfsSnapshot>;

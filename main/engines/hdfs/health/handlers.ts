@@ -1,3 +1,6 @@
+import type { FindingGroup } from "../../api/findings";
+import { handlersBusyChecks } from "../diagnostics";
+import type { HdfsSnapshot } from "../snapshot";
 import { each } from "./rules";
 
 /**
@@ -15,15 +18,22 @@ const waitingDegradedPerHandler = 50;
  * Reports a NameNode whose RPC handler threads are overloaded. Only the client RPC port is checked, because
  * `dfs.namenode.handler.count` does not apply to the service ports.
  */
-export const rpcHandlersBusyRule = each("hdfs/HandlersBusy", (daemon) => {
-  if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
-  const { handlers } = daemon.fencing.value;
-  const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.memberConfig.settings.port);
-  if (calls === undefined || handlers === null) return null;
-  const { waiting, queueMs } = calls;
-  if (waiting < handlers || queueMs < waitWatchMs) return null;
-  return {
-    facts: { handlers, waiting, queueMs },
-    level: waiting < handlers * waitingDegradedPerHandler ? "watch" : "degraded",
-  };
-});
+export const rpcHandlersBusyFindings = {
+  "hdfs/HandlersBusy": {
+    level: "watch",
+    consequences: [],
+    checks: handlersBusyChecks,
+    find: each((daemon) => {
+      if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
+      const { handlers } = daemon.fencing.value;
+      const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.memberConfig.settings.port);
+      if (calls === undefined || handlers === null) return null;
+      const { waiting, queueMs } = calls;
+      if (waiting < handlers || queueMs < waitWatchMs) return null;
+      return {
+        facts: { handlers, waiting, queueMs },
+        level: waiting < handlers * waitingDegradedPerHandler ? "watch" : "degraded",
+      };
+    }),
+  },
+} satisfies FindingGroup<"hdfs", HdfsSnapshot>;

@@ -1,3 +1,5 @@
+import type { FindingGroup } from "../../api/findings";
+import type { HdfsSnapshot } from "../snapshot";
 import { each } from "./rules";
 
 /**
@@ -8,10 +10,17 @@ const fullRatio = 0.9;
 const pausedWatchRatio = 0.1;
 const pausedDegradedRatio = 0.3;
 
-export const heapPressureRule = each("hdfs/HeapShort", (daemon) => {
-  if (daemon.kind !== "namenode" || daemon.answer.kind !== "value") return null;
-  const { heapRatio: usedRatio, pausedRatio } = daemon.answer.value;
-  if (usedRatio === null || pausedRatio === null || pausedRatio < pausedWatchRatio || usedRatio < fullRatio)
-    return null;
-  return { facts: { usedRatio, pausedRatio }, level: pausedRatio < pausedDegradedRatio ? "watch" : "degraded" };
-});
+export const heapPressureFindings = {
+  "hdfs/HeapShort": {
+    level: "watch",
+    consequences: ["clients-refused eventually"],
+    checks: "states-its-cause",
+    find: each((daemon) => {
+      if (daemon.kind !== "namenode" || daemon.answer.kind !== "value") return null;
+      const { heapRatio: usedRatio, pausedRatio } = daemon.answer.value;
+      if (usedRatio === null || pausedRatio === null || pausedRatio < pausedWatchRatio || usedRatio < fullRatio)
+        return null;
+      return { facts: { usedRatio, pausedRatio }, level: pausedRatio < pausedDegradedRatio ? "watch" : "degraded" };
+    }),
+  },
+} satisfies FindingGroup<"hdfs", HdfsSnapshot>;

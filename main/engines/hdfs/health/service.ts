@@ -1,8 +1,14 @@
+import type { FindingGroup } from "../../api/findings";
+import { hadoopFindings } from "../../shared/hadoop/findings";
+import { exitChecks, checkpointChecks } from "../diagnostics";
+import { checkClusterIds, checkRegistration } from "../diagnostics/data-nodes";
+import { checkObjectHolder } from "../diagnostics/objects";
+import { maxUncheckpointedTransactions } from "../edit-log";
 import { isAtObjectLimit } from "../readings/directories";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/network/loopback";
-import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
+import { declareUnmonitoredMembers } from "../../shared/health/unmonitored";
 import { getOfflineDataNodes, findMismatchedClusterId, listServingDataNodes } from "../offline-data-nodes";
 import {
   findActiveNameNode,
@@ -11,34 +17,19 @@ import {
   getDefaultReplication,
   type HdfsSnapshot,
 } from "../snapshot";
-import { dataNodeAddressOutdatedRule } from "./addresses";
-import { dataPortBlockedRule } from "./data-ports";
-import {
-  wholeClusterResource,
-  each,
-  createFileSystemHealthRule,
-  type HdfsHealthRule,
-  createDataNodeHealthRule,
-} from "./rules";
-
-/**
- * Warn if this many transactions have been written since the last checkpoint. It is five times the default of
- * `dfs.namenode.checkpoint.txns`.
- */
-const maxUncheckpointedTransactions = 5_000_000;
-
-/**
- * Returns the number of transactions that a starting NameNode must replay, if it is far above normal; otherwise null.
- */
-export function findExcessiveEditLogBacklog(snapshot: HdfsSnapshot): number | null {
-  const count = getActiveNameNodeStatus(snapshot)?.uncheckpointedTransactions ?? null;
-  return count !== null && count >= maxUncheckpointedTransactions ? count : null;
-}
+import { dataNodeAddressOutdatedFindings } from "./addresses";
+import { dataPortBlockedFindings } from "./data-ports";
+import { wholeClusterResource, each, createFileSystemHealthRule, createDataNodeHealthRule } from "./rules";
 
 /** Rules that check whether clients can read and write, and whether checkpoints are being written. */
-export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
-  {
-    code: "hdfs/NoDataNode",
+export const hdfsAvailabilityFindings = {
+  "hdfs/NoDataNode": {
+    level: "critical",
+    kind: "data",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: ["hdfs/DataNodeNotRegistered", "hdfs/DataNodeOfOtherCluster", "hdfs/DataNodeStopped"],
+    checks: [checkClusterIds, checkRegistration],
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       if (active === null || getActiveNameNodeStatus(snapshot) === null) return [];
@@ -48,10 +39,13 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       ];
     },
   },
-  {
-    // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not list these
-    // blocks as missing yet, because it keeps counting a DataNode's replicas for ten minutes after the DataNode stops.
-    code: "hdfs/BlocksUnavailable",
+  // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not list these
+  // blocks as missing yet, because it keeps counting a DataNode's replicas for ten minutes after the DataNode stops.
+  "hdfs/BlocksUnavailable": {
+    level: "critical",
+    kind: "data",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const [active, view, serving] = [
         findActiveNameNode(snapshot),
@@ -71,31 +65,57 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       return [isProven ? seen : { ...seen, unconfirmedReason: createMessage("hdfs/replicas-not-recounted") }];
     },
   },
-  each("hdfs/DataNodeOfOtherCluster", (daemon, snapshot) => {
-    const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
-    return stored === null
-      ? null
-      : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
-  }),
-  createDataNodeHealthRule("hdfs/AdvertisesLoopback", ({ address, isDead }, _isDown, _active, { daemons }) =>
-    !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
-      ? { address }
-      : null,
-  ),
-  dataNodeAddressOutdatedRule,
-  dataPortBlockedRule,
-  createFileSystemHealthRule("hdfs/ObjectLimitReached", (status) =>
-    isAtObjectLimit(status) ? { facts: { limit: Number(status.maxObjects) } } : null,
-  ),
-  each("hdfs/SecondaryStopped", ({ kind, memberState }) =>
-    kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
-  ),
-  createFileSystemHealthRule("hdfs/EditsPileUp", ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
-    count === null || count < maxUncheckpointedTransactions
-      ? null
-      : { facts: { count, ageMs: takenAt - checkpointAt } },
-  ),
-  createUnmonitoredMemberRule((snapshot: HdfsSnapshot) => {
+  "hdfs/DataNodeOfOtherCluster": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["start-fails now"],
+    checks: "states-its-cause",
+    find: each((daemon, snapshot) => {
+      const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
+      return stored === null
+        ? null
+        : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
+    }),
+  },
+  "hdfs/AdvertisesLoopback": {
+    ...hadoopFindings.AdvertisesLoopback,
+    find: createDataNodeHealthRule(({ address, isDead }, _isDown, _active, { daemons }) =>
+      !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+        ? { address }
+        : null,
+    ),
+  },
+  ...dataNodeAddressOutdatedFindings,
+  ...dataPortBlockedFindings,
+  "hdfs/ObjectLimitReached": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    checks: [checkObjectHolder],
+    find: createFileSystemHealthRule((status) =>
+      isAtObjectLimit(status) ? { facts: { limit: Number(status.maxObjects) } } : null,
+    ),
+  },
+  "hdfs/SecondaryStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: [],
+    checks: exitChecks,
+    find: each(({ kind, memberState }) =>
+      kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
+  },
+  "hdfs/EditsPileUp": {
+    level: "degraded",
+    consequences: ["clients-refused eventually"],
+    explains: ["hdfs/CheckpointOld"],
+    checks: checkpointChecks,
+    find: createFileSystemHealthRule(({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
+      count === null || count < maxUncheckpointedTransactions
+        ? null
+        : { facts: { count, ageMs: takenAt - checkpointAt } },
+    ),
+  },
+  "discover/MemberNotMonitored": declareUnmonitoredMembers((snapshot: HdfsSnapshot) => {
     const listed = (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
     const unmatched = listed.filter((one) => findDataNodeMemberName(snapshot, one) === null);
     // Find the monitored DataNodes that do not respond and that the NameNode does not list under their configured
@@ -110,4 +130,4 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       ? []
       : unmatched.map(({ name, address }) => ({ name, address, evidence }));
   }),
-];
+} satisfies FindingGroup<"hdfs", HdfsSnapshot>;

@@ -1,9 +1,12 @@
+import type { FindingGroup } from "../../api/findings";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { detectUnregisteredWorkers, getProcessAgeMs } from "../../shared/hadoop/registration";
+import { checkReservedSpace, checkDataNodeDisk } from "../diagnostics/blocks";
+import { checkRegistration } from "../diagnostics/data-nodes";
 import type { ReportedDataNodeStatus } from "../readings/name-node";
 import { listServingDataNodes } from "../offline-data-nodes";
-import { findActiveNameNode, findDataNodeMemberName, getActiveNameNodeStatus } from "../snapshot";
-import { wholeClusterResource, each, type HdfsHealthRule } from "./rules";
+import { findActiveNameNode, findDataNodeMemberName, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
+import { wholeClusterResource, each } from "./rules";
 
 /** The NameNode places a block only where a whole block fits. This is the default block size. */
 const blockBytes = 128 << 20;
@@ -15,9 +18,12 @@ function isFull({ space }: ReportedDataNodeStatus): boolean {
 }
 
 /** Rules that check whether the running daemons provide usable and durable storage. */
-export const usableStorageRules: readonly HdfsHealthRule[] = [
-  {
-    code: "hdfs/NoSpaceForBlocks",
+export const usableStorageFindings = {
+  "hdfs/NoSpaceForBlocks": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    explains: ["hdfs/SpaceShort", "hdfs/DataNodeFull"],
+    checks: [checkReservedSpace, checkDataNodeDisk],
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       const writable = listServingDataNodes(snapshot).filter(({ state }) => state === "In Service");
@@ -25,8 +31,11 @@ export const usableStorageRules: readonly HdfsHealthRule[] = [
       return [{ subject: wholeClusterResource, facts: {}, evidence: [active.answer.evidence.id] }];
     },
   },
-  {
-    code: "hdfs/DataNodeNotRegistered",
+  "hdfs/DataNodeNotRegistered": {
+    level: "degraded",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    checks: [checkRegistration],
     find: (snapshot) => {
       const [master, view] = [findActiveNameNode(snapshot), getActiveNameNodeStatus(snapshot)];
       if (master === null || view === null) return [];
@@ -35,10 +44,14 @@ export const usableStorageRules: readonly HdfsHealthRule[] = [
     },
   },
   // This is Hadoop's default location.
-  each("hdfs/MetadataInTmp", ({ kind, memberConfig: { settings } }) => {
-    const directories = kind === "namenode" ? splitCommaList(settings.nameDirectories) : [];
-    return directories.length > 0 && directories.every((path) => path.startsWith("/tmp/"))
-      ? { facts: { directories: directories.join(", ") }, of: "liveness" }
-      : null;
-  }),
-];
+  "hdfs/MetadataInTmp": {
+    level: "watch",
+    consequences: ["data-lost on-restart"],
+    find: each(({ kind, memberConfig: { settings } }) => {
+      const directories = kind === "namenode" ? splitCommaList(settings.nameDirectories) : [];
+      return directories.length > 0 && directories.every((path) => path.startsWith("/tmp/"))
+        ? { facts: { directories: directories.join(", ") }, of: "liveness" }
+        : null;
+    }),
+  },
+} satisfies FindingGroup<"hdfs", HdfsSnapshot>;

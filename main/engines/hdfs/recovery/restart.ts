@@ -11,7 +11,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { checkMastersRead } from "../../shared/daemons/masters";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
-import { findExcessiveEditLogBacklog } from "../health/service";
+import { findExcessiveEditLogBacklog } from "../edit-log";
 import {
   findActiveNameNode,
   findFailoverController,

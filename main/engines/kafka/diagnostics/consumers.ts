@@ -5,7 +5,7 @@ import type { Probe } from "../../../remote/probe/probe";
 import type { CheckResult, Inquiry } from "../../api/investigation";
 import { createCause } from "../../shared/investigate/causes";
 import { listStalledPartitions, type ConsumerGroup } from "../groups";
-import { offsetsTopic } from "../health/service";
+import { offsetsTopic } from "../health/common";
 import { formatTruncatedList } from "../name-lists";
 import { decodeAssignment, listServerSidePartitions } from "../readings/group-parsers";
 import { formatPartitionName, parseKafkaResponse } from "../readings/parsers";

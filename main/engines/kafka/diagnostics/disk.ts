@@ -10,7 +10,7 @@ import { createCause, selectSubject } from "../../shared/investigate/causes";
 import { checkDiskUsage } from "../../shared/investigate/check-disk";
 import { locateTool } from "../../shared/investigate/locate-tool";
 import { createPathStateProbe, listHostPaths } from "../../shared/investigate/path-state";
-import { offsetsTopic } from "../health/service";
+import { offsetsTopic } from "../health/common";
 import { parseKafkaResponse, throwOnErrorCode } from "../readings/parsers";
 import { buildKafkaRequest, getLogDirectoryPaths, type KafkaMemberConfig } from "../settings";
 import { findBrokerForAdminRequests, findServer, type KafkaServer, type KafkaSnapshot } from "../snapshot";

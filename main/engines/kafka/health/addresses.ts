@@ -1,7 +1,9 @@
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
+import { controllerChecks } from "../diagnostics";
 import { formatTruncatedList, summarizePartitionCountAndNames } from "../name-lists";
 import { formatPartitionName, type Partition } from "../readings/parsers";
 import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot";
@@ -9,9 +11,11 @@ import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot
 const cluster = { kind: "cluster" } as const;
 
 /** Health rules that check the addresses and IDs under which clients and other brokers look for a broker. */
-export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
-  {
-    code: "kafka/AdvertisesLoopback",
+export const brokerAddressFindings = {
+  "kafka/AdvertisesLoopback": {
+    level: "degraded",
+    consequences: { usually: ["some-clients-refused now"], ifCritical: ["clients-refused now"] },
+    checks: "states-its-cause",
     find: (snapshot) => {
       const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       const found = brokers.flatMap((broker) => detectLocalAddress(snapshot, broker) ?? []);
@@ -21,9 +25,12 @@ export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
       return found.length < brokers.length ? found : found.map((one) => ({ ...one, level: "critical" }));
     },
   },
-  {
-    // KRaft controllers accept such registrations. In ZooKeeper mode the second broker refuses to start.
-    code: "kafka/BrokersShareAddress",
+  // KRaft controllers accept such registrations. In ZooKeeper mode the second broker refuses to start.
+  "kafka/BrokersShareAddress": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    explains: ["kafka/PartitionsLackReplicas", "kafka/PartitionsReadOnly"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const { layout } = snapshot;
       if (layout === null) return [];
@@ -34,8 +41,10 @@ export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
       return detectDuplicateAddresses(advertised, formatTruncatedList);
     },
   },
-  {
-    code: "kafka/MetadataOutdated",
+  "kafka/MetadataOutdated": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: controllerChecks,
     find: ({ layout, servers, zooKeeperOutage }) => {
       if (layout === null || zooKeeperOutage !== null) return [];
       const { from } = layout;
@@ -50,8 +59,10 @@ export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
       });
     },
   },
-  {
-    code: "kafka/PeerAddressOutdated",
+  "kafka/PeerAddressOutdated": {
+    level: "watch",
+    consequences: [],
+    checks: [],
     find: ({ servers, zooKeeperOutage }) =>
       detectOutdatedPeerAddresses(
         (zooKeeperOutage === null ? servers : [])
@@ -66,8 +77,11 @@ export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
           new Map(brokers.map(({ id, host, port }) => [String(id), port === null ? host : `${host}:${port}`])),
       ),
   },
-  {
-    code: "kafka/ReplicasOnUnknownBroker",
+  "kafka/ReplicasOnUnknownBroker": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    explains: ["kafka/PartitionsLackReplicas", "kafka/BrokerEmpty"],
+    checks: "states-its-cause",
     find: ({ layout, servers, held }) => {
       if (layout === null) return [];
       const isMonitored = (id: number): boolean => servers.some(({ nodeId }) => nodeId === id);
@@ -86,7 +100,7 @@ export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
         : [{ subject: cluster, facts: params, evidence: [layout.from.layout.evidence.id] }];
     },
   },
-];
+} satisfies FindingGroup<"kafka", KafkaSnapshot>;
 
 function detectLocalAddress(
   { layout }: KafkaSnapshot,

@@ -1,9 +1,12 @@
-import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
+import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage, type MessageParam } from "../../../../contract/i18n/message";
 import { divideTotal } from "../../../../contract/logic/parts";
 import type { Breakdown } from "../../../../contract/model/parts";
 import type { Measurements } from "../../../../contract/model/thresholds";
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
+import { checkConsumers } from "../diagnostics/consumers";
+import { checkLagSpread } from "../diagnostics/lag";
 import {
   countWritten,
   estimateConsumerLagMs,
@@ -17,7 +20,6 @@ import type { KafkaSnapshot } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
 
-type Rule = FindingRule<KafkaSnapshot>;
 type FindingParams = Readonly<Record<string, MessageParam>>;
 
 /**
@@ -26,9 +28,13 @@ type FindingParams = Readonly<Record<string, MessageParam>>;
 const minStallSeconds = 30;
 
 /** Health rules that detect stalled, blocked or lagging consumers. */
-export const consumerGroupRules: readonly Rule[] = [
-  {
-    code: "kafka/TransactionHangs",
+export const consumerGroupFindings = {
+  "kafka/TransactionHangs": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["some-clients-refused now"],
+    explains: ["kafka/GroupHeldBack"],
+    checks: "states-its-cause",
     find: ({ transactions }) => [
       ...[...groupHangingTransactions(transactions).values()].map(([first]) =>
         buildTransactionDetection(first, first.name),
@@ -39,43 +45,66 @@ export const consumerGroupRules: readonly Rule[] = [
       })),
     ],
   },
-  defineGroupRule("kafka/GroupHeldBack", (group, snapshot) =>
-    buildStallParams(
-      group,
-      listStalledPartitions(group).filter((one) => isBlockedByTransaction(snapshot, one)),
+  "kafka/GroupHeldBack": {
+    level: "watch",
+    consequences: ["some-clients-refused now"],
+    find: defineGroupRule((group, snapshot) =>
+      buildStallParams(
+        group,
+        listStalledPartitions(group).filter((one) => isBlockedByTransaction(snapshot, one)),
+      ),
     ),
-  ),
-  defineGroupRule("kafka/GroupKeepsRebalancing", describeRebalanceLoop),
-  defineGroupRule("kafka/GroupStandsStill", (group, snapshot) => {
-    if (describeRebalanceLoop(group, snapshot) !== null) return null;
-    return buildStallParams(
-      group,
-      listStalledPartitions(group).filter((one) => !isBlockedByTransaction(snapshot, one)),
-    );
-  }),
-  defineGroupRule("kafka/GroupLeftAlone", (group, snapshot) => {
-    const hasReturned = (snapshot.rejoins.get(group.name)?.phase ?? 0) > 0;
-    if (hasReturned || describeRebalanceLoop(group, snapshot) !== null) return null;
-    if (!isGroupAbandoned(group) || group.since === null || group.since.seconds < minStallSeconds) return null;
-    const waiting = computeConsumerGroupProgress(group)?.waiting ?? 0;
-    const forMs = Math.round(group.since.seconds * 1000);
-    const deleted = group.deleted?.count ?? 0;
-    if (deleted === 0) return { waiting, forMs };
-    const wording = { headline: "kafka/GroupLeftAlone.deleted", remedy: "kafka/GroupLeftAlone.deleted.remedy" };
-    return { waiting: Math.max(0, waiting - deleted), deleted, forMs, ...wording };
-  }),
-  defineGroupRule(
-    "kafka/GroupFallsBehind",
-    (group) => {
-      const progress = computeConsumerGroupProgress(group);
-      const behind = estimateConsumerLagMs(group);
-      if (progress === null || behind === null) return null;
-      const { read, waiting, waitingBefore } = progress;
-      return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
-    },
-    ({ behindMs }) => ({ "consumer-lag": Number(behindMs) }),
-  ),
-];
+  },
+  "kafka/GroupKeepsRebalancing": {
+    level: "degraded",
+    consequences: ["data-lost eventually"],
+    checks: "states-its-cause",
+    find: defineGroupRule(describeRebalanceLoop),
+  },
+  "kafka/GroupStandsStill": {
+    level: "watch",
+    consequences: [],
+    checks: [checkConsumers],
+    find: defineGroupRule((group, snapshot) => {
+      if (describeRebalanceLoop(group, snapshot) !== null) return null;
+      return buildStallParams(
+        group,
+        listStalledPartitions(group).filter((one) => !isBlockedByTransaction(snapshot, one)),
+      );
+    }),
+  },
+  "kafka/GroupLeftAlone": {
+    level: "watch",
+    consequences: [],
+    find: defineGroupRule((group, snapshot) => {
+      const hasReturned = (snapshot.rejoins.get(group.name)?.phase ?? 0) > 0;
+      if (hasReturned || describeRebalanceLoop(group, snapshot) !== null) return null;
+      if (!isGroupAbandoned(group) || group.since === null || group.since.seconds < minStallSeconds) return null;
+      const waiting = computeConsumerGroupProgress(group)?.waiting ?? 0;
+      const forMs = Math.round(group.since.seconds * 1000);
+      const deleted = group.deleted?.count ?? 0;
+      if (deleted === 0) return { waiting, forMs };
+      const wording = { headline: "kafka/GroupLeftAlone.deleted", remedy: "kafka/GroupLeftAlone.deleted.remedy" };
+      return { waiting: Math.max(0, waiting - deleted), deleted, forMs, ...wording };
+    }),
+  },
+  "kafka/GroupFallsBehind": {
+    level: "watch",
+    thresholds: ["consumer-lag"],
+    consequences: ["data-lost eventually"],
+    checks: [checkLagSpread],
+    find: defineGroupRule(
+      (group) => {
+        const progress = computeConsumerGroupProgress(group);
+        const behind = estimateConsumerLagMs(group);
+        if (progress === null || behind === null) return null;
+        const { read, waiting, waitingBefore } = progress;
+        return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
+      },
+      ({ behindMs }) => ({ "consumer-lag": Number(behindMs) }),
+    ),
+  },
+} satisfies FindingGroup<"kafka", KafkaSnapshot>;
 
 /** It takes two returns without a commit, because one is a restart. */
 function describeRebalanceLoop(
@@ -100,30 +129,26 @@ function buildTransactionDetection(
 }
 
 function defineGroupRule(
-  code: FindingCode,
   evaluate: (group: ConsumerGroup, snapshot: KafkaSnapshot) => FindingParams | null,
   measure?: (params: FindingParams) => Measurements,
 ) {
-  return {
-    code,
-    find: (snapshot: KafkaSnapshot): readonly DetectedProblem[] =>
-      snapshot.groups.flatMap((group) => {
-        const params = evaluate(group, snapshot);
-        // The coordinator only reports the group, so no broker is marked.
-        const subject: AffectedResource = { kind: "object", object: group.name, member: "" };
-        return params === null
-          ? []
-          : [
-              {
-                subject,
-                facts: { group: group.name, ...params },
-                evidence: [group.evidence],
-                parts: [...divideHeldBack(group, snapshot), ...divideLag(group)],
-                ...(measure && { measured: measure(params) }),
-              },
-            ];
-      }),
-  };
+  return (snapshot: KafkaSnapshot): readonly DetectedProblem[] =>
+    snapshot.groups.flatMap((group) => {
+      const params = evaluate(group, snapshot);
+      // The coordinator only reports the group, so no broker is marked.
+      const subject: AffectedResource = { kind: "object", object: group.name, member: "" };
+      return params === null
+        ? []
+        : [
+            {
+              subject,
+              facts: { group: group.name, ...params },
+              evidence: [group.evidence],
+              parts: [...divideHeldBack(group, snapshot), ...divideLag(group)],
+              ...(measure && { measured: measure(params) }),
+            },
+          ];
+    });
 }
 
 /** A transaction that its coordinator has not confirmed is known only by its producer's ID. */

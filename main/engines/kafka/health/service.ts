@@ -1,12 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { FindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
+import { selectBrokers, coordinatorStuckLoadingChecks, checkCleanerLog } from "../diagnostics";
+import { createExitChecks } from "../diagnostics/exit";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
-
-type Rule = FindingRule<KafkaSnapshot>;
+import { offsetsTopic } from "./common";
 
 const cluster = { kind: "cluster" } as const;
-export const offsetsTopic = "__consumer_offsets";
 const internalTopics = [offsetsTopic, "__transaction_state"];
 
 /**
@@ -22,9 +23,12 @@ const coordinatorLoadingErrorCode = 14;
 const maxLoadingMs = 3 * 60_000;
 
 /** Health rules that check whether clients can reach the data and whether Kafka's internal topics are healthy. */
-export const availabilityHealthRules: readonly Rule[] = [
-  {
-    code: "kafka/NoBroker",
+export const availabilityFindings = {
+  "kafka/NoBroker": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: createExitChecks(selectBrokers),
     find: (snapshot) => {
       const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       if (brokers.length === 0 || listUnmonitoredBrokers(snapshot).length > 0) return [];
@@ -33,8 +37,11 @@ export const availabilityHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: { members }, evidence: brokers.map(({ liveness }) => liveness.evidence.id) }];
     },
   },
-  {
-    code: "kafka/NoZooKeeper",
+  "kafka/NoZooKeeper": {
+    level: "critical",
+    consequences: ["some-clients-refused now", "some-clients-refused on-failure", "start-fails on-restart"],
+    explains: ["kafka/ServerPartlyRead", "kafka/PartitionsNotTold"],
+    checks: "states-its-cause",
     find: ({ servers, zooKeeperOutage }) => {
       if (zooKeeperOutage === null) return [];
       const views = servers.flatMap(({ zooKeepers }) => zooKeepers).filter(({ state }) => state !== "unknown");
@@ -45,8 +52,10 @@ export const availabilityHealthRules: readonly Rule[] = [
       ];
     },
   },
-  {
-    code: "kafka/OffsetsTopicCannotBeCreated",
+  "kafka/OffsetsTopicCannotBeCreated": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
     find: ({ servers, layout, partitions, groups }) => {
       // The topic is also missing from the metadata if the user may not describe it, but then groups exist.
       if (layout === null || groups.length > 0 || partitions.some(({ topic }) => topic === offsetsTopic)) return [];
@@ -64,8 +73,10 @@ export const availabilityHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: { needs: Math.min(...factors), brokers: size }, evidence }];
     },
   },
-  {
-    code: "kafka/CoordinatorStuckLoading",
+  "kafka/CoordinatorStuckLoading": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: coordinatorStuckLoadingChecks,
     find: ({ servers }) =>
       servers.flatMap(({ member, liveness, groupLists: { now, before } }): readonly DetectedProblem[] => {
         if (now.kind === "value" || now.reason.facts["error"] !== coordinatorLoadingErrorCode) return [];
@@ -75,8 +86,9 @@ export const availabilityHealthRules: readonly Rule[] = [
         return forMs < maxLoadingMs ? [] : [{ subject, facts: { member, forMs }, evidence: [now.evidence.id] }];
       }),
   },
-  {
-    code: "kafka/ReassignmentRunning",
+  "kafka/ReassignmentRunning": {
+    level: "watch",
+    consequences: [],
     find: ({ layout }) => {
       const moving = layout?.from.moving;
       if (moving?.kind !== "value" || moving.value.size === 0) return [];
@@ -84,8 +96,10 @@ export const availabilityHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: [moving.evidence.id] }];
     },
   },
-  {
-    code: "kafka/InternalTopicNotReplicated",
+  "kafka/InternalTopicNotReplicated": {
+    level: "watch",
+    kind: "data",
+    consequences: ["some-clients-refused on-failure"],
     find: ({ layout, partitions }) =>
       layout === null || layout.brokers.length < 2
         ? []
@@ -97,8 +111,10 @@ export const availabilityHealthRules: readonly Rule[] = [
               : [{ subject, facts: { topic, count }, evidence: [layout.from.layout.evidence.id] }];
           }),
   },
-  {
-    code: "kafka/OffsetsNotCompacted",
+  "kafka/OffsetsNotCompacted": {
+    level: "watch",
+    consequences: ["some-clients-refused on-leader-change"],
+    checks: [checkCleanerLog],
     find: (snapshot) =>
       snapshot.servers.flatMap(({ member, directories }): readonly DetectedProblem[] => {
         if (directories.kind !== "value") return [];
@@ -110,4 +126,4 @@ export const availabilityHealthRules: readonly Rule[] = [
         return [{ subject: { kind: "member", member }, facts: params, level, evidence: [directories.evidence.id] }];
       }),
   },
-];
+} satisfies FindingGroup<"kafka", KafkaSnapshot>;

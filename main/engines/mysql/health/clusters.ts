@@ -1,5 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
+import { memberChecks } from "../diagnostics";
 import {
   getGaleraStatus,
   getGroupView,
@@ -8,14 +10,13 @@ import {
   isClusterWriter,
   listClusteredServers,
 } from "../groups";
-import { measureFlowControlShare, measureIncrease } from "../views/metrics";
+import { checkSlowAppliers } from "../investigate/sessions";
+import { listSlowAppliers } from "../slow-appliers";
 import { acceptsWrites } from "../readings/server-state";
 import { isDown, isDownstreamOf, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
-import { createRunningServerRule, joinNames, type Rule } from "./rules";
+import { measureFlowControlShare } from "../views/metrics";
+import { createRunningServerRule, joinNames } from "./rules";
 import { listUnmonitoredClusterMembers } from "./unmonitored";
-
-/** The default of `gcs.fc_limit`. */
-const galeraQueueLimit = 16;
 const flowControlWatchShare = 0.1;
 const flowControlDegradedShare = 0.5;
 
@@ -54,19 +55,6 @@ export function isClusterSplit({ servers }: MysqlSnapshot): boolean {
   return voting.some((one) => voting.some((other) => one !== other && areSplit(one, other, voting.length)));
 }
 
-/** Lists the members whose appliers are so far behind that flow control holds up the cluster's writes. */
-export function listSlowAppliers(snapshot: MysqlSnapshot): readonly MysqlServer[] {
-  return listClusteredServers(snapshot)
-    .filter(hasQuorum)
-    .filter((server) => {
-      const { kind, queueLength = null } = getMembership(server) ?? {};
-      if (server.clustering === "group")
-        return (queueLength ?? 0) > (server.lastState?.group?.flowControlQueueLength ?? Infinity);
-      const hasAsked = (measureIncrease(server, ({ galera }) => galera?.flowControlSentCount)?.amount ?? 0) > 0;
-      return hasAsked || (kind === "synced" && (queueLength ?? 0) > galeraQueueLimit);
-    });
-}
-
 function findFlowControl(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
   const servers = listClusteredServers(snapshot).filter(hasQuorum);
   const share = Math.max(0, ...servers.map((server) => measureFlowControlShare(server) ?? 0));
@@ -100,19 +88,30 @@ function writesOutsideCluster(server: RunningServer, snapshot: MysqlSnapshot): b
 }
 
 /** The rules for Group Replication and Galera. */
-export const clusterRules: readonly Rule[] = [
-  {
-    code: "mysql/NoQuorum",
+export const clusterFindings = {
+  "mysql/NoQuorum": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: ["mysql/ServerStopped", "mysql/ServerHung", "mysql/MemberCutOff", "mysql/WritesStalled"],
+    checks: "states-its-cause",
     find: (snapshot) =>
       snapshot.clustering === null || snapshot.servers.some(hasQuorum) ? [] : [describeOutage(snapshot)],
   },
-  {
-    code: "mysql/NoWriter",
+  "mysql/NoWriter": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: memberChecks,
     find: (snapshot) =>
       snapshot.servers.some(hasQuorum) && !snapshot.servers.some(isClusterWriter) ? [describeOutage(snapshot)] : [],
   },
-  {
-    code: "mysql/ClusterSplit",
+  "mysql/ClusterSplit": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!isClusterSplit(snapshot)) return [];
       const voting = snapshot.servers.filter(hasQuorum);
@@ -125,23 +124,46 @@ export const clusterRules: readonly Rule[] = [
       ];
     },
   },
-  createRunningServerRule("mysql/WriterOutsideCluster", (server, snapshot) =>
-    writesOutsideCluster(server, snapshot) ? {} : null,
-  ),
-  createRunningServerRule("mysql/MemberCutOff", (server, snapshot) => {
-    if (writesOutsideCluster(server, snapshot)) return null;
-    const { kind, state = "" } = getMembership(server) ?? {};
-    const of = server.clustering === "group" ? "groupMembers" : "status";
-    return kind === "minority" || kind === "outside"
-      ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
-      : null;
-  }),
-  createRunningServerRule("mysql/MemberNotSynced", (server) => {
-    const { kind, state = "" } = getMembership(server) ?? {};
-    const of = server.clustering === "group" ? "groupMembers" : "status";
-    return kind === "joining" || kind === "donor"
-      ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
-      : null;
-  }),
-  { code: "mysql/FlowControl", find: findFlowControl },
-];
+  "mysql/WriterOutsideCluster": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually"],
+    checks: [],
+    find: createRunningServerRule((server, snapshot) => (writesOutsideCluster(server, snapshot) ? {} : null)),
+  },
+  "mysql/MemberCutOff": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: memberChecks,
+    find: createRunningServerRule((server, snapshot) => {
+      if (writesOutsideCluster(server, snapshot)) return null;
+      const { kind, state = "" } = getMembership(server) ?? {};
+      const of = server.clustering === "group" ? "groupMembers" : "status";
+      return kind === "minority" || kind === "outside"
+        ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
+        : null;
+    }),
+  },
+  "mysql/MemberNotSynced": {
+    level: "watch",
+    kind: "data",
+    consequences: [],
+    checks: memberChecks,
+    find: createRunningServerRule((server) => {
+      const { kind, state = "" } = getMembership(server) ?? {};
+      const of = server.clustering === "group" ? "groupMembers" : "status";
+      return kind === "joining" || kind === "donor"
+        ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
+        : null;
+    }),
+  },
+  "mysql/FlowControl": {
+    level: "watch",
+    kind: "data",
+    consequences: [],
+    checks: [checkSlowAppliers],
+    find: findFlowControl,
+  },
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

@@ -1,7 +1,10 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
-import type { FindingCode } from "../../../../contract/model/health";
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
+import { checkLostSource, receiverChecks } from "../diagnostics";
+import { checkApplierWork } from "../investigate/sessions";
+import { checkReceiverError, checkApplierError } from "../investigate/threads";
 import {
   compareBinlogPositions,
   hasChannelReceived,
@@ -40,33 +43,29 @@ type Detection = Partial<Pick<DetectedProblem, "facts" | "level" | "measured">> 
 
 /** Creates a rule that checks each channel. With `ofPrimary`, it checks only those of a primary that nothing depends on. */
 function createLinkRule(
-  code: FindingCode,
   detect: (link: ReplicationLink, snapshot: MysqlSnapshot) => Detection,
   ofPrimary = false,
 ): Rule {
-  return {
-    code,
-    find: (snapshot) =>
-      listLinks(snapshot).flatMap((link): readonly DetectedProblem[] => {
-        const { replica, channel, source } = link;
-        const isBetweenMasters = replica.isInRing && source?.memberState.kind === "primary";
-        const isLeftover = replica.memberState.kind === "primary" && !isBetweenMasters && channel.applierError === null;
-        const seen = isLeftover === ofPrimary ? detect(link, snapshot) : null;
-        if (seen === null) return [];
-        const { member } = replica;
-        const isOnly = replica.memberState.state.channels.length === 1;
-        return [
-          {
-            ...seen,
-            subject: isOnly
-              ? { kind: "member", member }
-              : { kind: "object", object: `${member} / ${channel.name}`, member },
-            facts: { member, source: formatSourceName(snapshot, replica, channel), ...seen.facts },
-            evidence: [replica.channels.evidence.id, ...(source === null ? [] : [source.gtids.evidence.id])],
-          },
-        ];
-      }),
-  };
+  return (snapshot) =>
+    listLinks(snapshot).flatMap((link): readonly DetectedProblem[] => {
+      const { replica, channel, source } = link;
+      const isBetweenMasters = replica.isInRing && source?.memberState.kind === "primary";
+      const isLeftover = replica.memberState.kind === "primary" && !isBetweenMasters && channel.applierError === null;
+      const seen = isLeftover === ofPrimary ? detect(link, snapshot) : null;
+      if (seen === null) return [];
+      const { member } = replica;
+      const isOnly = replica.memberState.state.channels.length === 1;
+      return [
+        {
+          ...seen,
+          subject: isOnly
+            ? { kind: "member", member }
+            : { kind: "object", object: `${member} / ${channel.name}`, member },
+          facts: { member, source: formatSourceName(snapshot, replica, channel), ...seen.facts },
+          evidence: [replica.channels.evidence.id, ...(source === null ? [] : [source.gtids.evidence.id])],
+        },
+      ];
+    });
 }
 
 function describeError(error: ReplicationError | null): Readonly<Record<string, MessageParam>> {
@@ -99,86 +98,156 @@ function measureUnreceivedMs(link: ReplicationLink): number {
   return isConnected ? measureProvenLagMs(link, "received") : 0;
 }
 
-export const replicationRules: readonly Rule[] = [
-  createRunningServerRule("mysql/BinaryLogsPurged", (server, snapshot) => {
-    const sources = listSourcesWithPurgedLogs(snapshot, server);
-    return sources.length === 0 ? null : { facts: { source: joinNames(sources) }, of: "channels" };
-  }),
-  createRunningServerRule("mysql/ErrantTransactions", (server, snapshot) => {
-    const primary = findSolePrimary(snapshot);
-    const gtids = primary === null || server === primary ? "" : findErrantGtids(snapshot, server, primary);
-    return gtids === ""
-      ? null
-      : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
-  }),
-  createRunningServerRule("mysql/ReplicaAhead", (server, snapshot) => {
-    const primary = findSolePrimary(snapshot);
-    const gtids = primary === null || server === primary ? "" : findGtidsLostByPrimary(server, primary);
-    return gtids === ""
-      ? null
-      : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
-  }),
-  createRunningServerRule("mysql/FollowsAnother", (server, snapshot) => {
-    const primary = findSolePrimary(snapshot);
-    const { kind, state } = server.memberState;
-    const [channel] = state.channels;
-    if (primary === null || kind !== "replica" || channel === undefined) return null;
-    if (isDownstreamOf(snapshot.servers, server, primary)) return null;
-    // A source that is not monitored or has never been read may be a healthy replica in a chain.
-    const mayBeChained = [server, ...listUpstreamServers(snapshot.servers, server)]
-      .flatMap((one) => listLinksOfServer(snapshot, one))
-      .some(
-        (link) =>
-          link.channel.receiver === "running" &&
-          (link.source === null || (isMemberStateUnknown(link.source.memberState) && link.source.lastState === null)),
+export const replicationFindings = {
+  "mysql/BinaryLogsPurged": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    explains: ["mysql/ReceiverStopped"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const sources = listSourcesWithPurgedLogs(snapshot, server);
+      return sources.length === 0 ? null : { facts: { source: joinNames(sources) }, of: "channels" };
+    }),
+  },
+  "mysql/ErrantTransactions": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const primary = findSolePrimary(snapshot);
+      const gtids = primary === null || server === primary ? "" : findErrantGtids(snapshot, server, primary);
+      return gtids === ""
+        ? null
+        : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
+    }),
+  },
+  "mysql/ReplicaAhead": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["data-lost now"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const primary = findSolePrimary(snapshot);
+      const gtids = primary === null || server === primary ? "" : findGtidsLostByPrimary(server, primary);
+      return gtids === ""
+        ? null
+        : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
+    }),
+  },
+  "mysql/FollowsAnother": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    explains: ["mysql/ReceiverStopped"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const primary = findSolePrimary(snapshot);
+      const { kind, state } = server.memberState;
+      const [channel] = state.channels;
+      if (primary === null || kind !== "replica" || channel === undefined) return null;
+      if (isDownstreamOf(snapshot.servers, server, primary)) return null;
+      // A source that is not monitored or has never been read may be a healthy replica in a chain.
+      const mayBeChained = [server, ...listUpstreamServers(snapshot.servers, server)]
+        .flatMap((one) => listLinksOfServer(snapshot, one))
+        .some(
+          (link) =>
+            link.channel.receiver === "running" &&
+            (link.source === null || (isMemberStateUnknown(link.source.memberState) && link.source.lastState === null)),
+        );
+      if (mayBeChained) return null;
+      return {
+        facts: { source: formatSourceName(snapshot, server, channel), primary: primary.member },
+        of: "channels",
+      };
+    }),
+  },
+  "mysql/ReceiverStopped": {
+    level: "degraded",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    checks: [checkReceiverError, checkLostSource],
+    find: createLinkRule(({ channel }) =>
+      channel.receiver === "running"
+        ? null
+        : {
+            facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) },
+            // A receiver that keeps trying may only be waiting for its source to start.
+            traits: channel.receiver === "stopped" && channel.receiverError !== null ? ["server-error"] : [],
+          },
+    ),
+  },
+  "mysql/ApplierStopped": {
+    level: "degraded",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    consequences: ["replication-stops now"],
+    checks: [checkApplierError],
+    find: createLinkRule(({ channel }) =>
+      channel.applier === "running"
+        ? null
+        : { facts: describeError(channel.applierError), traits: channel.applierError === null ? [] : ["server-error"] },
+    ),
+  },
+  "mysql/ReplicaSilent": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: receiverChecks,
+    find: createLinkRule((link) => {
+      const silentMs = measureUnreceivedMs(link);
+      return silentMs >= silenceLimitMs && !hasReadPositionMoved(link) && !isSourceStalled(link)
+        ? { facts: { silentMs } }
+        : null;
+    }),
+  },
+  "mysql/ReceiverBehind": {
+    level: "watch",
+    kind: "data",
+    consequences: ["data-lost on-failure"],
+    checks: receiverChecks,
+    find: createLinkRule((link) => {
+      const bytes = link.channel.receiver === "running" ? measureLagBytes(link, "received") : 0;
+      const isFarBehind = typeof bytes === "number" && bytes >= unreceivedWatchBytes;
+      return hasReadPositionMoved(link) && (isFarBehind || measureUnreceivedMs(link) >= slowReceiverMs) ? {} : null;
+    }),
+  },
+  "mysql/ReplicaLagging": {
+    level: "watch",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    thresholds: ["apply-lag"],
+    consequences: [],
+    checks: [checkApplierWork],
+    find: createLinkRule((link) => {
+      const { channel } = link;
+      if (!isReplicating(channel)) return null;
+      const unappliedMs = measureUnreceivedMs(link) > 0 ? 0 : measureProvenLagMs(link, "applied");
+      const lagMs = Math.max((channel.secondsBehind ?? 0) * 1_000, unappliedMs);
+      const excessMs = lagMs - channel.delaySeconds * 1_000;
+      return { facts: { lagMs }, measured: { "apply-lag": excessMs } };
+    }),
+  },
+  "mysql/SourceDoesNotForward": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
+    find: createLinkRule(({ replica, source }, snapshot) => {
+      if (source === null || replica.isInRing || source.lastState?.logsReplicaUpdates !== false) return null;
+      const writers = listPrimaries(snapshot).filter(
+        (one) => one !== source && !listDirectReplicas(snapshot, one).includes(replica),
       );
-    if (mayBeChained) return null;
-    return {
-      facts: { source: formatSourceName(snapshot, server, channel), primary: primary.member },
-      of: "channels",
-    };
-  }),
-  createLinkRule("mysql/ReceiverStopped", ({ channel }) =>
-    channel.receiver === "running"
-      ? null
-      : {
-          facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) },
-          // A receiver that keeps trying may only be waiting for its source to start.
-          traits: channel.receiver === "stopped" && channel.receiverError !== null ? ["server-error"] : [],
-        },
-  ),
-  createLinkRule("mysql/ApplierStopped", ({ channel }) =>
-    channel.applier === "running"
-      ? null
-      : { facts: describeError(channel.applierError), traits: channel.applierError === null ? [] : ["server-error"] },
-  ),
-  createLinkRule("mysql/ReplicaSilent", (link) => {
-    const silentMs = measureUnreceivedMs(link);
-    return silentMs >= silenceLimitMs && !hasReadPositionMoved(link) && !isSourceStalled(link)
-      ? { facts: { silentMs } }
-      : null;
-  }),
-  createLinkRule("mysql/ReceiverBehind", (link) => {
-    const bytes = link.channel.receiver === "running" ? measureLagBytes(link, "received") : 0;
-    const isFarBehind = typeof bytes === "number" && bytes >= unreceivedWatchBytes;
-    return hasReadPositionMoved(link) && (isFarBehind || measureUnreceivedMs(link) >= slowReceiverMs) ? {} : null;
-  }),
-  createLinkRule("mysql/ReplicaLagging", (link) => {
-    const { channel } = link;
-    if (!isReplicating(channel)) return null;
-    const unappliedMs = measureUnreceivedMs(link) > 0 ? 0 : measureProvenLagMs(link, "applied");
-    const lagMs = Math.max((channel.secondsBehind ?? 0) * 1_000, unappliedMs);
-    const excessMs = lagMs - channel.delaySeconds * 1_000;
-    return { facts: { lagMs }, measured: { "apply-lag": excessMs } };
-  }),
-  createLinkRule("mysql/SourceDoesNotForward", ({ replica, source }, snapshot) => {
-    if (source === null || replica.isInRing || source.lastState?.logsReplicaUpdates !== false) return null;
-    const writers = listPrimaries(snapshot).filter(
-      (one) => one !== source && !listDirectReplicas(snapshot, one).includes(replica),
-    );
-    const isStandby =
-      source.memberState.kind === "replica" || listActiveMasters(snapshot).some((one) => one !== source);
-    return isStandby && writers.some((one) => isDownstreamOf(snapshot.servers, source, one)) ? {} : null;
-  }),
-  createLinkRule("mysql/PrimaryHasSource", ({ channel }) => (isReplicating(channel) ? null : {}), true),
-];
+      const isStandby =
+        source.memberState.kind === "replica" || listActiveMasters(snapshot).some((one) => one !== source);
+      return isStandby && writers.some((one) => isDownstreamOf(snapshot.servers, source, one)) ? {} : null;
+    }),
+  },
+  "mysql/PrimaryHasSource": {
+    level: "watch",
+    consequences: ["data-lost on-restart"],
+    find: createLinkRule(({ channel }) => (isReplicating(channel) ? null : {}), true),
+  },
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

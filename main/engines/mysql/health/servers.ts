@@ -1,11 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
+import type { FindingGroup } from "../../api/findings";
 import type { SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
+import { exitChecks } from "../diagnostics";
+import { checkConnectionHolders, checkStatementHolders, checkOldTransaction } from "../investigate/sessions";
 import { listLinks, listLinksOfServer, isReplicating } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
-import { isFenced } from "../recovery/history";
+import { isFenced, describeDataDirectory } from "../recovery/history";
 import {
   formatSourceName,
   isDown,
@@ -17,10 +20,9 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
 } from "../snapshot";
-import { createRunningServerRule, createServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
+import { createRunningServerRule, createServerRule, joinNames, listStateEvidence } from "./rules";
 import { listActiveMasters } from "../pair";
 import { adviseOnTotalLoss } from "../../shared/safety/total-loss";
-import { describeDataDirectory } from "../recovery/history";
 
 const longUndoHistoryLength = 1_000_000;
 
@@ -46,33 +48,6 @@ function describeUnreadServers(snapshot: MysqlSnapshot, unread: readonly MysqlSe
     replicas: joinNames(witnesses.map(({ replica }) => replica)),
   };
 }
-
-const noPrimaryRule: Rule = {
-  code: "mysql/NoPrimary",
-  find: (snapshot) => {
-    const { servers, clustering } = snapshot;
-    if (clustering !== null || listPrimaries(snapshot).length > 0) return [];
-    const unread = describeUnreadServers(snapshot, listMembersInUnknownState(servers));
-    const down = servers.filter(isDown);
-    const isOnlyReadOnly = listRunningServers(snapshot, "read-only").length > 0 || down.length === 0;
-    return [
-      {
-        subject: { kind: "cluster" },
-        facts: {
-          ...unread,
-          ...adviseOnTotalLoss(servers.map(describeDataDirectory)),
-          gone: joinNames(down),
-          summary: down.length === 0 ? "mysql/no-primary.all-running" : "mysql/no-primary.down",
-          cause: isOnlyReadOnly ? "readOnly" : servers.length === 1 ? "single" : "down",
-        },
-        evidence: [...listStateEvidence(servers), ...down.map(({ liveness }) => liveness.evidence.id)],
-        ...(unread.members !== "" && {
-          unconfirmedReason: createMessage("mysql/not-all-seen", { members: unread.members }),
-        }),
-      },
-    ];
-  },
-};
 
 /** Returns true if the primaries replicate from each other, and one of them still gets the others' writes. */
 function isWorkingRing(snapshot: MysqlSnapshot): boolean {
@@ -125,67 +100,162 @@ function listFailedReadings(server: MysqlServer): readonly (Reading<unknown> & {
   );
 }
 
-export const serverRules: readonly Rule[] = [
-  noPrimaryRule,
-  {
-    code: "mysql/TwoPrimaries",
+export const serverStateFindings = {
+  "mysql/NoPrimary": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: [
+      "mysql/ServerStopped",
+      "mysql/ServerHung",
+      "mysql/PrimaryReadOnly",
+      "mysql/ReceiverStopped",
+      "mysql/ReplicaSilent",
+    ],
+    checks: "states-its-cause",
+    find: (snapshot) => {
+      const { servers, clustering } = snapshot;
+      if (clustering !== null || listPrimaries(snapshot).length > 0) return [];
+      const unread = describeUnreadServers(snapshot, listMembersInUnknownState(servers));
+      const down = servers.filter(isDown);
+      const isOnlyReadOnly = listRunningServers(snapshot, "read-only").length > 0 || down.length === 0;
+      return [
+        {
+          subject: { kind: "cluster" },
+          facts: {
+            ...unread,
+            ...adviseOnTotalLoss(servers.map(describeDataDirectory)),
+            gone: joinNames(down),
+            summary: down.length === 0 ? "mysql/no-primary.all-running" : "mysql/no-primary.down",
+            cause: isOnlyReadOnly ? "readOnly" : servers.length === 1 ? "single" : "down",
+          },
+          evidence: [...listStateEvidence(servers), ...down.map(({ liveness }) => liveness.evidence.id)],
+          ...(unread.members !== "" && {
+            unconfirmedReason: createMessage("mysql/not-all-seen", { members: unread.members }),
+          }),
+        },
+      ];
+    },
+  },
+  "mysql/TwoPrimaries": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually"],
+    explains: ["mysql/PrimaryHasSource", "mysql/SemiSyncFellBack", "mysql/SemiSyncReplicasMissing"],
+    checks: "states-its-cause",
     find: (snapshot) => findSeveralPrimaries(snapshot, false),
   },
-  { code: "mysql/WritableRing", find: (snapshot) => findSeveralPrimaries(snapshot, true) },
-  createRunningServerRule("mysql/PrimaryReadOnly", ({ memberState }, snapshot) =>
-    memberState.kind === "read-only" && snapshot.clustering === null && listPrimaries(snapshot).length === 0
-      ? {}
-      : null,
-  ),
-  createRunningServerRule("mysql/ReplicaDetached", ({ memberState }, snapshot) =>
-    memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
-      ? {}
-      : null,
-  ),
-  createServerRule("mysql/ServerStopped", (server) =>
-    server.memberState.kind === "stopped"
-      ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
-      : null,
-  ),
-  createServerRule("mysql/ServerHung", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-  ),
-  createServerRule("mysql/KeepsRestarting", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
-  createServerRule("mysql/ConnectionsUsedUp", ({ state, lastState }) => {
-    // The other errors of this kind concern only Evenkeel's own account.
-    if (
-      state.kind === "value" ||
-      state.reason.code !== "wire/too-many-clients" ||
-      state.reason.facts["code"] !== "1040"
-    )
-      return null;
-    return lastState?.isReadOnly === true ? { level: "degraded" } : {};
-  }),
-  createRunningServerRule("mysql/ConnectionsNearLimit", ({ status, memberState: { kind, state } }) => {
-    if (status.kind !== "value") return null;
-    const { connectionCount } = status.value;
-    const { maxConnections } = state;
-    const ratio = connectionCount / maxConnections;
-    const isRefusing = ratio >= 1 && kind === "primary";
-    return {
-      facts: { connectionCount, maxConnections },
-      measured: { connections: ratio },
-      ...(isRefusing && { level: "critical" }),
-      of: "status",
-    };
-  }),
-  createRunningServerRule("mysql/PreparedStatementsUsedUp", ({ status, memberState }) => {
-    const limit = Number(memberState.state.compared.max_prepared_stmt_count ?? 0);
-    const isFull = status.kind === "value" && limit > 0 && (status.value.preparedStatementCount ?? 0) >= limit;
-    return isFull ? { facts: { limit }, of: "status" } : null;
-  }),
-  createRunningServerRule("mysql/UndoHistoryLong", ({ historyLength }) =>
-    historyLength.kind === "value" && historyLength.value >= longUndoHistoryLength
-      ? { facts: { count: historyLength.value }, of: "historyLength" }
-      : null,
-  ),
-  {
-    code: "mysql/ServerNotRead",
+  "mysql/WritableRing": {
+    level: "watch",
+    consequences: ["replication-stops eventually"],
+    find: (snapshot) => findSeveralPrimaries(snapshot, true),
+  },
+  "mysql/PrimaryReadOnly": {
+    level: "degraded",
+    consequences: [],
+    checks: "states-its-cause",
+    find: createRunningServerRule(({ memberState }, snapshot) =>
+      memberState.kind === "read-only" && snapshot.clustering === null && listPrimaries(snapshot).length === 0
+        ? {}
+        : null,
+    ),
+  },
+  "mysql/ReplicaDetached": {
+    level: "degraded",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
+    find: createRunningServerRule(({ memberState }, snapshot) =>
+      memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
+        ? {}
+        : null,
+    ),
+  },
+  "mysql/ServerStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: ["replication-stops now"],
+    checks: exitChecks,
+    find: createServerRule((server) =>
+      server.memberState.kind === "stopped"
+        ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
+        : null,
+    ),
+  },
+  "mysql/ServerHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: ["replication-stops now"],
+    find: createServerRule(({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  },
+  "mysql/KeepsRestarting": {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    checks: exitChecks,
+    find: createServerRule(({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
+  },
+  "mysql/ConnectionsUsedUp": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: [checkConnectionHolders],
+    find: createServerRule(({ state, lastState }) => {
+      // The other errors of this kind concern only Evenkeel's own account.
+      if (
+        state.kind === "value" ||
+        state.reason.code !== "wire/too-many-clients" ||
+        state.reason.facts["code"] !== "1040"
+      )
+        return null;
+      return lastState?.isReadOnly === true ? { level: "degraded" } : {};
+    }),
+  },
+  "mysql/ConnectionsNearLimit": {
+    level: "watch",
+    thresholds: ["connections"],
+    consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["some-clients-refused now"] },
+    checks: [checkConnectionHolders],
+    find: createRunningServerRule(({ status, memberState: { kind, state } }) => {
+      if (status.kind !== "value") return null;
+      const { connectionCount } = status.value;
+      const { maxConnections } = state;
+      const ratio = connectionCount / maxConnections;
+      const isRefusing = ratio >= 1 && kind === "primary";
+      return {
+        facts: { connectionCount, maxConnections },
+        measured: { connections: ratio },
+        ...(isRefusing && { level: "critical" }),
+        of: "status",
+      };
+    }),
+  },
+  "mysql/PreparedStatementsUsedUp": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [checkStatementHolders],
+    find: createRunningServerRule(({ status, memberState }) => {
+      const limit = Number(memberState.state.compared.max_prepared_stmt_count ?? 0);
+      const isFull = status.kind === "value" && limit > 0 && (status.value.preparedStatementCount ?? 0) >= limit;
+      return isFull ? { facts: { limit }, of: "status" } : null;
+    }),
+  },
+  "mysql/UndoHistoryLong": {
+    level: "watch",
+    consequences: [],
+    checks: [checkOldTransaction],
+    find: createRunningServerRule(({ historyLength }) =>
+      historyLength.kind === "value" && historyLength.value >= longUndoHistoryLength
+        ? { facts: { count: historyLength.value }, of: "historyLength" }
+        : null,
+    ),
+  },
+  "mysql/ServerNotRead": {
+    level: "unknown",
+    consequences: [],
     find: ({ servers }) =>
       servers.flatMap((server): readonly SuspectedProblem[] => {
         const { member, memberState, state } = server;
@@ -197,8 +267,9 @@ export const serverRules: readonly Rule[] = [
         ];
       }),
   },
-  {
-    code: "mysql/ServerPartlyRead",
+  "mysql/ServerPartlyRead": {
+    level: "unknown",
+    consequences: [],
     find: ({ servers }) =>
       servers.filter(isRunning).flatMap((server): readonly SuspectedProblem[] => {
         const { member } = server;
@@ -209,4 +280,4 @@ export const serverRules: readonly Rule[] = [
         return [{ subject: { kind: "member", member }, facts: { member }, evidence, unconfirmedReason }];
       }),
   },
-];
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

@@ -1,5 +1,6 @@
-import type { FindingCode } from "../../../../contract/model/health";
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
+import { serverFindings } from "../../shared/findings";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites, listRelaxedDurability } from "../readings/server-state";
@@ -18,8 +19,8 @@ import { mysqlSafety } from "../safety/facts";
 import { unfitReasons } from "../safety/takeover";
 import { createRunningServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
 
-function createSettingsDifferRule(code: FindingCode, pick: (state: ServerState) => string | null): Rule {
-  return createDisagreementRule<MysqlSnapshot>(code, (snapshot) =>
+function createSettingsDifferRule(pick: (state: ServerState) => string | null): Rule {
+  return createDisagreementRule<MysqlSnapshot>((snapshot) =>
     listRunningServers(snapshot).flatMap(({ member, memberState, state }) => {
       const says = pick(memberState.state);
       return says === null ? [] : [{ member, says, evidence: state.evidence.id }];
@@ -66,24 +67,36 @@ function usesGtids(state: ServerState): boolean {
   return assignsGtids(state) && state.channels.every(({ positioning }) => positioning !== "file");
 }
 
-export const settingRules: readonly Rule[] = [
-  createRunningServerRule("mysql/ReplicaWritable", ({ memberState }) =>
-    memberState.kind === "replica" && acceptsWrites(memberState.state) ? {} : null,
-  ),
-  createRunningServerRule("mysql/ReplicaStartsWritable", ({ memberState, bootOptions }) =>
-    memberState.kind === "replica" &&
-    !acceptsWrites(memberState.state) &&
-    bootOptions.kind === "value" &&
-    startsReadOnly(bootOptions.value) === false
-      ? { of: "bootOptions" }
-      : null,
-  ),
-  {
-    code: "mysql/DuplicateServerId",
+export const settingFindings = {
+  "mysql/ReplicaWritable": {
+    level: "watch",
+    consequences: ["data-lost eventually"],
+    find: createRunningServerRule(({ memberState }) =>
+      memberState.kind === "replica" && acceptsWrites(memberState.state) ? {} : null,
+    ),
+  },
+  "mysql/ReplicaStartsWritable": {
+    level: "watch",
+    consequences: ["data-lost on-restart"],
+    find: createRunningServerRule(({ memberState, bootOptions }) =>
+      memberState.kind === "replica" &&
+      !acceptsWrites(memberState.state) &&
+      bootOptions.kind === "value" &&
+      startsReadOnly(bootOptions.value) === false
+        ? { of: "bootOptions" }
+        : null,
+    ),
+  },
+  "mysql/DuplicateServerId": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    explains: ["mysql/ReceiverStopped"],
+    checks: "states-its-cause",
     find: findDuplicateIds,
   },
-  {
-    code: "mysql/ReplicationWithoutGtids",
+  "mysql/ReplicationWithoutGtids": {
+    level: "watch",
+    consequences: [],
     find: (snapshot) => {
       const replicas = listReplicas(snapshot).filter(({ memberState }) => !usesGtids(memberState.state));
       const flavor = replicas[0]?.memberState.state.flavor;
@@ -92,31 +105,58 @@ export const settingRules: readonly Rule[] = [
       return [{ subject: { kind: "cluster" }, facts: { members: joinNames(replicas), flavor }, evidence }];
     },
   },
-  createRunningServerRule("mysql/ConflictsHidden", (server) => {
-    const settings = listHiddenConflicts(server).join(", ");
-    const hasSkipped = server.status.kind === "value" && (server.status.value.skippedErrorCount ?? 0) > 0;
-    return settings === "" ? null : { facts: { settings }, level: hasSkipped ? "degraded" : "watch" };
-  }),
-  createRunningServerRule("mysql/EventsIdle", (server, snapshot) => {
-    const { events, memberState } = server;
-    if (server !== findSolePrimary(snapshot) || events.kind !== "value") return null;
-    const isSchedulerOn = memberState.state.eventScheduler === "ON";
-    const idle = events.value.filter(
-      (event) => isDisabledByReplication(event) || (event.status === "ENABLED" && !isSchedulerOn),
-    );
-    return idle.length === 0 ? null : { facts: { events: joinEventNames(idle) }, of: "events" };
-  }),
-  { code: "mysql/NoCandidate", find: findNoCandidate },
-  createRunningServerRule("mysql/CommitsNotDurable", ({ memberState: { kind, state } }) => {
-    const relaxed = listRelaxedDurability(state).map(({ setting, value }) => `${setting} = ${value}`);
-    return kind === "primary" && relaxed.length > 0 ? { facts: { settings: relaxed.join(", ") } } : null;
-  }),
-  createSettingsDifferRule(
-    "mysql/VersionsDiffer",
-    (state) => `${getProductName(state)} ${state.version.replace(/\.\d+$/, "")}`,
-  ),
-  createSettingsDifferRule("mysql/LogFormatsDiffer", (state) => (state.hasBinaryLog ? state.binlogFormat : null)),
-  createSettingsDifferRule("mysql/GtidModesDiffer", ({ gtidMode, isGtidStrict }) =>
-    gtidMode === null ? `gtid_strict_mode = ${isGtidStrict === true ? "ON" : "OFF"}` : `gtid_mode = ${gtidMode}`,
-  ),
-];
+  "mysql/ConflictsHidden": {
+    level: "watch",
+    kind: "data",
+    consequences: ["data-lost on-leader-change"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server) => {
+      const settings = listHiddenConflicts(server).join(", ");
+      const hasSkipped = server.status.kind === "value" && (server.status.value.skippedErrorCount ?? 0) > 0;
+      return settings === "" ? null : { facts: { settings }, level: hasSkipped ? "degraded" : "watch" };
+    }),
+  },
+  "mysql/EventsIdle": {
+    level: "watch",
+    consequences: [],
+    find: createRunningServerRule((server, snapshot) => {
+      const { events, memberState } = server;
+      if (server !== findSolePrimary(snapshot) || events.kind !== "value") return null;
+      const isSchedulerOn = memberState.state.eventScheduler === "ON";
+      const idle = events.value.filter(
+        (event) => isDisabledByReplication(event) || (event.status === "ENABLED" && !isSchedulerOn),
+      );
+      return idle.length === 0 ? null : { facts: { events: joinEventNames(idle) }, of: "events" };
+    }),
+  },
+  "mysql/NoCandidate": {
+    level: "watch",
+    traits: ["absence-effect"],
+    consequences: ["clients-refused on-failure"],
+    find: findNoCandidate,
+  },
+  "mysql/CommitsNotDurable": {
+    level: "watch",
+    consequences: ["data-lost on-failure"],
+    find: createRunningServerRule(({ memberState: { kind, state } }) => {
+      const relaxed = listRelaxedDurability(state).map(({ setting, value }) => `${setting} = ${value}`);
+      return kind === "primary" && relaxed.length > 0 ? { facts: { settings: relaxed.join(", ") } } : null;
+    }),
+  },
+  "mysql/VersionsDiffer": {
+    ...serverFindings.VersionsDiffer,
+    find: createSettingsDifferRule((state) => `${getProductName(state)} ${state.version.replace(/\.\d+$/, "")}`),
+  },
+  "mysql/LogFormatsDiffer": {
+    level: "watch",
+    consequences: ["replication-stops on-leader-change"],
+    find: createSettingsDifferRule((state) => (state.hasBinaryLog ? state.binlogFormat : null)),
+  },
+  "mysql/GtidModesDiffer": {
+    level: "watch",
+    consequences: ["replication-stops on-leader-change"],
+    find: createSettingsDifferRule(({ gtidMode, isGtidStrict }) =>
+      gtidMode === null ? `gtid_strict_mode = ${isGtidStrict === true ? "ON" : "OFF"}` : `gtid_mode = ${gtidMode}`,
+    ),
+  },
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

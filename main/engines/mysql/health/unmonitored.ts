@@ -1,4 +1,5 @@
-import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/health/unmonitored";
+import type { FindingGroup } from "../../api/findings";
+import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../shared/health/unmonitored";
 import { findGroupMemberServer, getGaleraStatus, getGroupView, listClusteredServers } from "../groups";
 import { listLinks } from "../lag";
 import { removePort } from "../readings/server-state";
@@ -48,20 +49,22 @@ export function listUnmonitoredClusterMembers(snapshot: MysqlSnapshot, viewer: M
     .map(({ host, port }) => `${host}:${port ?? ""}`);
 }
 
-export const unmonitoredMemberRule = createUnmonitoredMemberRule<MysqlSnapshot>((snapshot) => {
-  const found = new Map<string, UnmonitoredMember>();
-  const add = (addresses: readonly string[], evidence: string): void => {
-    for (const address of addresses) found.set(address, { name: address, address, evidence: [evidence] });
-  };
-  for (const { replica, channel, source } of listLinks(snapshot))
-    if (source === null && replica.memberState.kind === "replica" && listClusterChannels(replica).includes(channel))
-      add([formatSourceName(snapshot, replica, channel)], replica.channels.evidence.id);
-  for (const server of snapshot.servers) {
-    add(listUnmonitoredReplicas(snapshot, server), server.sessions.evidence.id);
-    add(
-      listUnmonitoredClusterMembers(snapshot, server),
-      (server.clustering === "group" ? server.groupMembers : server.status).evidence.id,
-    );
-  }
-  return [...found.values()];
-});
+export const unmonitoredMemberFindings = {
+  "discover/MemberNotMonitored": declareUnmonitoredMembers<MysqlSnapshot>((snapshot) => {
+    const found = new Map<string, UnmonitoredMember>();
+    const add = (addresses: readonly string[], evidence: string): void => {
+      for (const address of addresses) found.set(address, { name: address, address, evidence: [evidence] });
+    };
+    for (const { replica, channel, source } of listLinks(snapshot))
+      if (source === null && replica.memberState.kind === "replica" && listClusterChannels(replica).includes(channel))
+        add([formatSourceName(snapshot, replica, channel)], replica.channels.evidence.id);
+    for (const server of snapshot.servers) {
+      add(listUnmonitoredReplicas(snapshot, server), server.sessions.evidence.id);
+      add(
+        listUnmonitoredClusterMembers(snapshot, server),
+        (server.clustering === "group" ? server.groupMembers : server.status).evidence.id,
+      );
+    }
+    return [...found.values()];
+  }),
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

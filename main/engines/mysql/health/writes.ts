@@ -1,9 +1,13 @@
+import type { FindingGroup } from "../../api/findings";
+import { checkLogs } from "../../shared/investigate/check-logs";
+import { acknowledgementChecks } from "../diagnostics";
+import { checkSlowAppliers } from "../investigate/sessions";
 import type { Sessions } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
 import { measureIncrease } from "../views/metrics";
 import { acceptsWrites, isSemiSyncStrict } from "../readings/server-state";
 import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type RunningServer } from "../snapshot";
-import { createRunningServerRule, type Rule } from "./rules";
+import { createRunningServerRule } from "./rules";
 
 function takesWrites(server: RunningServer): boolean {
   const { kind, state } = server.memberState;
@@ -50,66 +54,111 @@ function countUnacknowledgedWaits({ sessions }: RunningServer): number {
 }
 
 /** The rules for a server that responds but completes no writes, or completes them with less protection than configured. */
-export const writeRules: readonly Rule[] = [
-  createRunningServerRule("mysql/WritesStalled", (server) => {
-    const count = countBlockedWrites(server, ({ commitWaitCount }) => commitWaitCount);
-    return count > 0 && countUnacknowledgedWaits(server) === 0 ? { facts: { count }, of: "sessions" } : null;
-  }),
-  createRunningServerRule("mysql/WritesLocked", (server) => {
-    const isMysql = server.memberState.state.flavor === "mysql";
-    const count = countBlockedWrites(
-      server,
-      ({ globalLockWaitCount, backupLockWaitCount }) => globalLockWaitCount - (isMysql ? backupLockWaitCount : 0),
-    );
-    return count > 0 ? { facts: { count }, of: "sessions" } : null;
-  }),
-  createRunningServerRule("mysql/OfflineMode", (server, snapshot) => {
-    const { isOffline, galera } = server.memberState.state;
-    if (!isOffline) return null;
-    const statement = galera === null ? "offline_mode = OFF" : "wsrep_reject_queries = NONE";
-    return { facts: { statement }, level: isNeededForWrites(snapshot, server) ? "critical" : "watch" };
-  }),
-  createRunningServerRule("mysql/InnodbRestricted", (server, snapshot) => {
-    const { innodbRestriction } = server.memberState.state;
-    if (innodbRestriction === null) return null;
-    const { setting, refusesWrites } = innodbRestriction;
-    return {
-      facts: { setting, refusesWrites: refusesWrites ? "yes" : "no" },
-      level: refusesWrites && isNeededForWrites(snapshot, server) ? "critical" : "degraded",
-    };
-  }),
-  createRunningServerRule("mysql/CommitsHang", (server) => {
-    const count = countUnacknowledgedWaits(server);
-    const timeoutMs = server.memberState.state.semiSyncSource?.timeoutMs ?? 0;
-    return count > 0 && takesWrites(server) ? { facts: { count, timeoutMs }, of: "sessions" } : null;
-  }),
-  createRunningServerRule("mysql/SemiSyncFellBack", (server) => {
-    const semiSync = getSemiSync(server);
-    if (semiSync === null) return null;
-    const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
-    if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
-    const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
-    return missed > 0
-      ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
-      : null;
-  }),
-  createRunningServerRule("mysql/SemiSyncReplicasMissing", (server) => {
-    const semiSync = getSemiSync(server);
-    if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
-    const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
-    // The outage has begun even if no commit happens to be waiting.
-    return {
-      facts: { needs, has, timeoutMs },
-      of: "status",
-      ...(isSemiSyncStrict(semiSync) && { level: "critical" }),
-    };
-  }),
-  createRunningServerRule("mysql/SemiSyncOff", (server, snapshot) => {
-    if (server !== findSolePrimary(snapshot) || server.memberState.state.semiSyncSource?.isEnabled === true)
-      return null;
-    const other = listReplicas(snapshot).find(
-      ({ memberState }) => memberState.state.semiSyncSource?.isEnabled === true,
-    );
-    return other === undefined ? null : { facts: { other: other.member } };
-  }),
-];
+export const writeFindings = {
+  "mysql/WritesStalled": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    checks: [checkSlowAppliers, checkLogs({ failure: /Disk is full|Disk full/ })],
+    find: createRunningServerRule((server) => {
+      const count = countBlockedWrites(server, ({ commitWaitCount }) => commitWaitCount);
+      return count > 0 && countUnacknowledgedWaits(server) === 0 ? { facts: { count }, of: "sessions" } : null;
+    }),
+  },
+  "mysql/WritesLocked": {
+    level: "critical",
+    consequences: ["clients-refused now"],
+    checks: "states-its-cause",
+    find: createRunningServerRule((server) => {
+      const isMysql = server.memberState.state.flavor === "mysql";
+      const count = countBlockedWrites(
+        server,
+        ({ globalLockWaitCount, backupLockWaitCount }) => globalLockWaitCount - (isMysql ? backupLockWaitCount : 0),
+      );
+      return count > 0 ? { facts: { count }, of: "sessions" } : null;
+    }),
+  },
+  "mysql/OfflineMode": {
+    level: "degraded",
+    consequences: { usually: [], ifCritical: ["clients-refused now"] },
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const { isOffline, galera } = server.memberState.state;
+      if (!isOffline) return null;
+      const statement = galera === null ? "offline_mode = OFF" : "wsrep_reject_queries = NONE";
+      return { facts: { statement }, level: isNeededForWrites(snapshot, server) ? "critical" : "watch" };
+    }),
+  },
+  "mysql/InnodbRestricted": {
+    level: "degraded",
+    consequences: { usually: ["replication-stops eventually"], ifCritical: ["clients-refused now"] },
+    checks: "states-its-cause",
+    find: createRunningServerRule((server, snapshot) => {
+      const { innodbRestriction } = server.memberState.state;
+      if (innodbRestriction === null) return null;
+      const { setting, refusesWrites } = innodbRestriction;
+      return {
+        facts: { setting, refusesWrites: refusesWrites ? "yes" : "no" },
+        level: refusesWrites && isNeededForWrites(snapshot, server) ? "critical" : "degraded",
+      };
+    }),
+  },
+  "mysql/CommitsHang": {
+    level: "critical",
+    traits: ["interruption", "whole-cluster"],
+    consequences: ["clients-refused now"],
+    explains: ["mysql/SemiSyncReplicasMissing"],
+    checks: acknowledgementChecks,
+    find: createRunningServerRule((server) => {
+      const count = countUnacknowledgedWaits(server);
+      const timeoutMs = server.memberState.state.semiSyncSource?.timeoutMs ?? 0;
+      return count > 0 && takesWrites(server) ? { facts: { count, timeoutMs }, of: "sessions" } : null;
+    }),
+  },
+  "mysql/SemiSyncFellBack": {
+    level: "degraded",
+    kind: "data",
+    traits: ["absence-effect"],
+    consequences: ["data-lost on-failure"],
+    checks: acknowledgementChecks,
+    find: createRunningServerRule((server) => {
+      const semiSync = getSemiSync(server);
+      if (semiSync === null) return null;
+      const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
+      if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
+      const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
+      return missed > 0
+        ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
+        : null;
+    }),
+  },
+  "mysql/SemiSyncReplicasMissing": {
+    level: "degraded",
+    kind: "data",
+    traits: ["delays-writes", "absence-effect", "interruption"],
+    consequences: { usually: ["data-lost on-failure"], ifCritical: ["clients-refused now"] },
+    checks: acknowledgementChecks,
+    find: createRunningServerRule((server) => {
+      const semiSync = getSemiSync(server);
+      if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
+      const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
+      // The outage has begun even if no commit happens to be waiting.
+      return {
+        facts: { needs, has, timeoutMs },
+        of: "status",
+        ...(isSemiSyncStrict(semiSync) && { level: "critical" }),
+      };
+    }),
+  },
+  "mysql/SemiSyncOff": {
+    level: "watch",
+    consequences: ["data-lost on-failure"],
+    find: createRunningServerRule((server, snapshot) => {
+      if (server !== findSolePrimary(snapshot) || server.memberState.state.semiSyncSource?.isEnabled === true)
+        return null;
+      const other = listReplicas(snapshot).find(
+        ({ memberState }) => memberState.state.semiSyncSource?.isEnabled === true,
+      );
+      return other === undefined ? null : { facts: { other: other.member } };
+    }),
+  },
+} satisfies FindingGroup<"mysql", MysqlSnapshot>;

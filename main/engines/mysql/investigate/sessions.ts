@@ -8,10 +8,10 @@ import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import type { CheckResult, Inquiry } from "../../api/investigation";
 import { checkEach, createCause, mergeResults, selectSubject, type Facts } from "../../shared/investigate/causes";
 import { blameConnectionHolder, checkClientHosts, nameAccount } from "../../shared/investigate/check-clients";
-import { listSlowAppliers } from "../health/clusters";
 import { formatSessions } from "../locks";
 import { metadataWaitsStatement, parseLockWaits, parseSession, systemTime } from "../readings/locks";
 import { createSqlProbe } from "../readings/sql-probe";
+import { listSlowAppliers } from "../slow-appliers";
 import { findServer, type MysqlServer, type MysqlSnapshot } from "../snapshot";
 
 export const accountSql =

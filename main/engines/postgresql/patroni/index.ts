@@ -8,7 +8,6 @@ import { readPostgresqlLoad } from "../../shared/load/postgresql";
 import { computePatroniBalance } from "./views/balance";
 import { checkPatroniConsistency } from "./views/consistency";
 import { patroniDiscovery } from "./discovery";
-import { patroniHealthRules } from "./health";
 import { isSettledByOnePoll } from "./settled";
 import { patroniLogs } from "./logs";
 import { listPatroniMembers } from "./views/members";
@@ -40,7 +39,7 @@ import { stopCluster } from "./recovery/stop-cluster";
 import { assessPatroniFailureImpact } from "./failure-impact";
 import { patroniVersions } from "./versions";
 import { computePatroniTolerance } from "./tolerance";
-import { patroniSafety } from "./safety/index";
+import { patroniSafety } from "./safety";
 import { listPatroniPositions, listPatroniReplicaPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -93,7 +92,6 @@ export const patroni = defineEngine(
       }),
       // In failsafe mode the leader stays as long as it reaches every other member.
       survivesWithout: (snapshot, _service, ended) => snapshot.settings?.isFailsafe === true && ended.size === 0,
-      health: patroniHealthRules,
       sessions: { ...createPostgresqlSessions(buildPostgresLogin), listServers: ({ members }) => members },
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
       isSettledByOnePoll,

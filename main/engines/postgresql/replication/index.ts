@@ -10,7 +10,6 @@ import { saveLostCommits } from "./recovery/save-writes";
 import { computePostgresqlBalance } from "./views/balance";
 import { checkPostgresqlConsistency } from "./views/consistency";
 import { postgresqlDiscovery } from "./discovery";
-import { postgresqlHealthRules } from "./health";
 import { postgresqlLogs } from "./logs";
 import { listPostgresqlMembers } from "./views/members";
 import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
@@ -42,7 +41,7 @@ import { buildPostgresClusterSnapshot, listReplicationLinks, type PostgresCluste
 import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
-import { postgresqlSafety } from "./safety/index";
+import { postgresqlSafety } from "./safety";
 import { listPostgresqlPositions, listStandbyPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -88,7 +87,6 @@ export const postgresql = defineEngine(
     peerLinks: listReplicationLinks,
     canary: postgresqlCanary,
     versions: postgresqlVersions,
-    health: postgresqlHealthRules,
     readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
     sessions: { ...createPostgresqlSessions(buildPostgresLogin), listServers: ({ servers }) => servers },
     listPositions: listPostgresqlPositions,

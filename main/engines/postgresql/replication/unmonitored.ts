@@ -1,16 +1,19 @@
-import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
+import type { FindingGroup } from "../../api/findings";
+import { declareUnmonitoredMembers } from "../../shared/health/unmonitored";
 import type { ConnectedReplica } from "./readings/probes";
 import { findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 import { getStandbyApplicationName } from "./standby-names";
 
-export const unmonitoredStandbyRule = createUnmonitoredMemberRule<PostgresClusterSnapshot>(({ servers }) =>
-  servers.flatMap((source) =>
-    listUnmonitoredStandbys(source, servers).map(({ applicationName, clientAddress }) => {
-      const address = clientAddress ?? source.node;
-      return { name: `${applicationName}@${address}`, address, evidence: [source.replication.evidence.id] };
-    }),
+export const unmonitoredStandbyFindings = {
+  "discover/MemberNotMonitored": declareUnmonitoredMembers<PostgresClusterSnapshot>(({ servers }) =>
+    servers.flatMap((source) =>
+      listUnmonitoredStandbys(source, servers).map(({ applicationName, clientAddress }) => {
+        const address = clientAddress ?? source.node;
+        return { name: `${applicationName}@${address}`, address, evidence: [source.replication.evidence.id] };
+      }),
+    ),
   ),
-);
+} satisfies FindingGroup<"postgresql", PostgresClusterSnapshot>;
 
 /**
  * Lists the standbys that are connected to `source` but that Evenkeel does not monitor. These are the replication

@@ -10,7 +10,6 @@ import { totals } from "./totals";
 import { assessRedisClusterBalance } from "./balance";
 import { assessRedisClusterConsistency } from "./consistency";
 import { redisClusterDiscovery } from "./discovery";
-import { redisClusterHealthRules } from "./health";
 import { redisClusterLogs } from "./logs";
 import { listRedisClusterMembers } from "./members";
 import { listClusterPeerLinks } from "./peer-links";
@@ -83,7 +82,6 @@ export const redisClusterEngine = defineEngine(
     members: listRedisClusterMembers,
     peerLinks: listClusterPeerLinks,
     drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
-    health: redisClusterHealthRules,
     hasShapes: true,
     canary: clusterCanary,
     listPositions: listShardPositions,

@@ -10,7 +10,6 @@ import { clientRoutingMessages, withClientRouting } from "../../shared/client-ro
 import { findings } from "./findings";
 import { totals } from "./totals";
 import { replicationDiscovery } from "./discovery";
-import { replicationHealthRules } from "./health";
 import { redisLogSourcesAndPatterns } from "./logs";
 import { assessReplicationLoadBalance } from "./balance";
 import { assessReplicationConsistency } from "./consistency";
@@ -84,7 +83,6 @@ export const redisReplicationEngine = defineEngine(
       remember: rememberMaster,
       members: listRedisReplicationMembers,
       peerLinks: listReplicationLinks,
-      health: replicationHealthRules,
       hasShapes: true,
       canary: replicationCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),

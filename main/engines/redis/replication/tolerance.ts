@@ -5,18 +5,11 @@ import { describePotentialDataLoss, assessFailoverImpact } from "../../shared/sa
 import { countToleratedFailures } from "../server/takeover/shortfalls";
 import { mayMissSuccessor } from "../../shared/safety/takeover";
 import { listSwitchoverCandidates, listTakeoverGroups } from "./candidates";
-import {
-  findSoleMaster,
-  listMasters,
-  listReplicas,
-  measureReplicaLagBytes,
-  type ReplicationSnapshot,
-  listDirectReplicas,
-} from "./snapshot";
+import { findSoleMaster, listMasters, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot, listDirectReplicas } from "./snapshot";
 import { applyMasterSettings } from "../server/failure-impact";
 import { buildTolerance, countLeaderHosts, countPossibleLeaders } from "../../shared/prediction/tolerance";
 import { isServerStateUnknown } from "../server/server";
-import { listUnmonitoredMasters } from "./health";
+import { listUnmonitoredMasters } from "./unmonitored";
 
 export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
   const master = findSoleMaster(snapshot);

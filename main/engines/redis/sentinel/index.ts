@@ -12,7 +12,6 @@ import { totals } from "./totals";
 import { assessSentinelBalance } from "./balance";
 import { assessSentinelConsistency } from "./consistency";
 import { redisSentinelDiscovery } from "./discovery";
-import { sentinelHealthRules } from "./health";
 import { redisSentinelLogs } from "./logs";
 import { listSentinelMembers } from "./members";
 import { listSentinelPeerLinks } from "./peer-links";
@@ -82,7 +81,6 @@ export const redisSentinelEngine = defineEngine(
       snapshot: buildSentinelSnapshot,
       members: listSentinelMembers,
       peerLinks: listSentinelPeerLinks,
-      health: sentinelHealthRules,
       hasShapes: true,
       canary: sentinelCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),

@@ -1,10 +1,9 @@
-import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
+import type { AffectedResource } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../remote/probe/parse/redis-info";
-import type { DetectedProblem, SuspectedProblem, FindingRule } from "../../api/rules";
+import type { DetectedProblem, SuspectedProblem } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
 import {
-  listServerProbeResultIds,
   findBusyReply,
   getCounterIncrease,
   getServerInfo,
@@ -15,7 +14,6 @@ import {
   type RdbSaveSettings,
 } from "./server";
 import { findRemoteAccessObstacle } from "./takeover/access";
-import { detectSlowCommands } from "./activity/slow-commands";
 
 const nearlyFullRatio = 0.95;
 const fragmentationWatchRatio = 1.5;
@@ -52,93 +50,18 @@ export function buildLastContactMessageParams(
     : { heard: `${engine}/heard.ago`, silentMs: replica.lastContactSeconds * 1000 };
 }
 
-type ServerDetection<D = DetectedProblem> = Omit<D, "subject" | "evidence"> &
+export type ServerDetection<D = DetectedProblem> = Omit<D, "subject" | "evidence"> &
   Partial<Pick<DetectedProblem, "evidence">>;
-
-/**
- * Creates the health rules that apply to any Redis server or sentinel. Finding codes and messages use the given
- * engine's prefix. `hasOtherMaster` returns true if another server is known to be the master of this member's data.
- * `isDeposed` returns true for a master to which no client is sent any longer.
- */
-export function createRedisServerRules<S>(
-  engine: RedisEngine,
-  listServers: (snapshot: S) => readonly RedisServer[],
-  hasOtherMaster: (snapshot: S, member: string) => boolean,
-  isDeposed: (snapshot: S, member: string) => boolean = () => false,
-): readonly FindingRule<S>[] {
-  const detectPerServer =
-    <D>(detect: (server: RedisServer, snapshot: S) => ServerDetection<D> | null) =>
-    (snapshot: S) =>
-      listServers(snapshot).flatMap((server) => {
-        const detected = detect(server, snapshot);
-        return detected === null
-          ? []
-          : [{ subject: toAffectedMember(server), evidence: listServerProbeResultIds(server), ...detected }];
-      });
-
-  const createRule = (
-    name: string,
-    detect: (server: RedisServer, snapshot: S) => ServerDetection | null,
-  ): FindingRule<S> => ({
-    code: buildFindingCode(engine, name),
-    find: detectPerServer(detect),
-  });
-
-  // A server that refuses clients does not report its role, so it counts as a master unless something shows otherwise.
-  const createRefusalRule = (name: string, detect: (server: RedisServer) => ServerDetection | null): FindingRule<S> =>
-    createRule(name, (server, snapshot) => {
-      const detected = detect(server);
-      if (detected === null) return null;
-      const wasReplica = server.before !== null && server.before.info.replication?.role !== "master";
-      return { ...detected, level: wasReplica || hasOtherMaster(snapshot, server.member) ? "degraded" : "critical" };
-    });
-
-  return [
-    createRule("NodeStopped", detectStopped),
-    createRule("NodeHung", detectHung),
-    createRefusalRule("ScriptRuns", detectBusyScript),
-    createRefusalRule("ConnectionsUsedUp", detectMaxClientsReached),
-    {
-      code: buildFindingCode(engine, "NodeNotRead"),
-      find: detectPerServer<SuspectedProblem>(detectUnreadable),
-    },
-    createRule("NodeLoading", detectLoading),
-    createRule("ReplicaCopying", detectFullSyncInProgress),
-    createRule("PersistenceFails", (server) => detectPersistenceFailure(engine, server)),
-    createRule("WritesRefused", (server, snapshot) =>
-      isDeposed(snapshot, server.member) ? null : detectTooFewReplicas(server),
-    ),
-    createRule("RemoteClientsRefused", detectRemoteClientsRefused),
-    createRule("WritesPaused", detectLongWritePause),
-    {
-      code: buildFindingCode(engine, "BlockedClientsNotRead"),
-      find: detectPerServer<SuspectedProblem>(detectUnreadBlockedClients),
-    },
-    createRule("MemoryNearLimit", (server) => detectMemoryNearLimit(engine, server)),
-    createRule("SlowCommands", (server) => detectSlowCommands(engine, server)),
-    createRule("KeysEvicted", detectEvictions),
-    createRule("MemoryFragmented", (server) => detectFragmentation(engine, server)),
-    createRule("ClientsNearLimit", detectClientsNearLimit),
-    createRule("ConnectionsRejected", detectRejectedConnections),
-    createRule("Restarted", detectRestart),
-    createRule("FullCopies", detectFullResyncs),
-    createRule("ForkSlow", detectSlowFork),
-  ];
-}
-
-function buildFindingCode(engine: string, name: string): FindingCode {
-  return `${engine}/${name}`;
-}
 
 export function toAffectedMember({ member }: { readonly member: string }): AffectedResource {
   return { kind: "member", member };
 }
 
-function detectStopped({ member, memberState }: RedisServer): ServerDetection | null {
+export function detectStopped({ member, memberState }: RedisServer): ServerDetection | null {
   return memberState.kind === "stopped" ? { facts: { member } } : null;
 }
 
-function detectHung({ member, memberState }: RedisServer): ServerDetection | null {
+export function detectHung({ member, memberState }: RedisServer): ServerDetection | null {
   return memberState.kind === "hung" ? { facts: { member, pid: memberState.pid } } : null;
 }
 
@@ -146,7 +69,7 @@ function detectHung({ member, memberState }: RedisServer): ServerDetection | nul
  * Detects a server that is blocked by a script. After `busy-reply-threshold` (five seconds by default), such a server
  * replies BUSY to every client.
  */
-function detectBusyScript(server: RedisServer): ServerDetection | null {
+export function detectBusyScript(server: RedisServer): ServerDetection | null {
   return findBusyReply(server) === null ? null : { facts: { member: server.member } };
 }
 
@@ -154,24 +77,24 @@ function detectBusyScript(server: RedisServer): ServerDetection | null {
  * Detects a server that rejects new connections with a "max number of clients" error. Existing connections keep
  * working.
  */
-function detectMaxClientsReached({ member, memberState }: RedisServer): ServerDetection | null {
+export function detectMaxClientsReached({ member, memberState }: RedisServer): ServerDetection | null {
   if (memberState.kind !== "refusing" || memberState.reason.code !== "wire/too-many-clients") return null;
   return { facts: { member } };
 }
 
-function detectUnreadable(server: RedisServer): ServerDetection<SuspectedProblem> | null {
+export function detectUnreadable(server: RedisServer): ServerDetection<SuspectedProblem> | null {
   const { member, memberState } = server;
   const isReportedElsewhere = detectBusyScript(server) !== null || detectMaxClientsReached(server) !== null;
   if (!isServerStateUnknown(server) || !("reason" in memberState) || isReportedElsewhere) return null;
   return { facts: { member }, unconfirmedReason: memberState.reason };
 }
 
-function detectLoading(server: RedisServer): ServerDetection | null {
+export function detectLoading(server: RedisServer): ServerDetection | null {
   return getServerInfo(server)?.persistence?.isLoading === true ? { facts: { member: server.member } } : null;
 }
 
 /** Detects a replica that is performing a full resync. Redis reports its link as down until the resync finishes. */
-function detectFullSyncInProgress(server: RedisServer): ServerDetection | null {
+export function detectFullSyncInProgress(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
   return replication?.role === "replica" && isFullSyncInProgress(replication)
     ? { facts: { member: server.member } }
@@ -238,20 +161,20 @@ export function detectTooFewReplicas(server: RedisServer): ServerDetection | nul
 }
 
 /** Evenkeel connects from the server's own host. A replica elsewhere shows that other hosts were admitted before. */
-function detectRemoteClientsRefused(server: RedisServer): ServerDetection | null {
+export function detectRemoteClientsRefused(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
   // A server that is bound to loopback may be behind a tunnel.
   if (replication?.role !== "master" || findRemoteAccessObstacle(server) !== "protected-mode") return null;
   return replication.replicas.some(({ host }) => !isLoopback(host)) ? { facts: { member: server.member } } : null;
 }
 
-function detectLongWritePause({ member, info, writePause }: RedisServer): ServerDetection | null {
+export function detectLongWritePause({ member, info, writePause }: RedisServer): ServerDetection | null {
   return writePause.kind === "paused" && writePause.pausedMs >= longWritePauseMs
     ? { facts: { member, pausedMs: writePause.pausedMs }, evidence: [info.evidence.id, writePause.evidence] }
     : null;
 }
 
-function detectUnreadBlockedClients({
+export function detectUnreadBlockedClients({
   member,
   info,
   writePause,
@@ -261,7 +184,7 @@ function detectUnreadBlockedClients({
     : null;
 }
 
-function detectMemoryNearLimit(engine: RedisEngine, server: RedisServer): ServerDetection | null {
+export function detectMemoryNearLimit(engine: RedisEngine, server: RedisServer): ServerDetection | null {
   const info = getServerInfo(server);
   const memory = info?.memory ?? null;
   if (info === null || memory === null || memory.mostBytes === 0) return null;
@@ -281,13 +204,13 @@ function detectMemoryNearLimit(engine: RedisEngine, server: RedisServer): Server
   return { facts: { ...params, headline: `${engine}/MemoryNearLimit.refusing` }, measured, level: "critical" };
 }
 
-function detectEvictions(server: RedisServer): ServerDetection | null {
+export function detectEvictions(server: RedisServer): ServerDetection | null {
   const count = getCounterIncrease(server, (info) => info.statistics.evictedKeys) ?? 0;
   const policy = getServerInfo(server)?.memory?.policy ?? "";
   return count > 0 ? { facts: { member: server.member, count, policy } } : null;
 }
 
-function detectFragmentation(engine: RedisEngine, server: RedisServer): ServerDetection | null {
+export function detectFragmentation(engine: RedisEngine, server: RedisServer): ServerDetection | null {
   const memory = getServerInfo(server)?.memory ?? null;
   if (memory?.fragmentation == null || memory.usedBytes < minFragmentationCheckBytes) return null;
   const ratio = memory.fragmentation;
@@ -297,7 +220,7 @@ function detectFragmentation(engine: RedisEngine, server: RedisServer): ServerDe
   return { facts: { ...facts, remedy: `${engine}/remedy.swapped` }, level: "degraded" };
 }
 
-function detectClientsNearLimit(server: RedisServer): ServerDetection | null {
+export function detectClientsNearLimit(server: RedisServer): ServerDetection | null {
   const clients = getServerInfo(server)?.clients ?? null;
   if (clients?.most == null) return null;
   const connected = clients.connected + clients.busConnections;
@@ -306,7 +229,7 @@ function detectClientsNearLimit(server: RedisServer): ServerDetection | null {
   return { facts: params, measured: { connections: ratio } };
 }
 
-function detectRejectedConnections(server: RedisServer): ServerDetection | null {
+export function detectRejectedConnections(server: RedisServer): ServerDetection | null {
   const count = getCounterIncrease(server, (info) => info.statistics.rejectedConnections) ?? 0;
   return count > 0 ? { facts: { member: server.member, count } } : null;
 }
@@ -315,18 +238,18 @@ function detectRejectedConnections(server: RedisServer): ServerDetection | null 
  * Detects that the server has restarted since the previous poll, which shows as a changed run ID. A server in a restart
  * loop is therefore reported repeatedly.
  */
-function detectRestart(server: RedisServer): ServerDetection | null {
+export function detectRestart(server: RedisServer): ServerDetection | null {
   const now = getServerInfo(server);
   if (now === null || server.before === null || server.before.info.runId === now.runId) return null;
   return { facts: { member: server.member, upMs: now.uptimeSeconds * 1000 } };
 }
 
-function detectFullResyncs(server: RedisServer): ServerDetection | null {
+export function detectFullResyncs(server: RedisServer): ServerDetection | null {
   const count = getCounterIncrease(server, (info) => info.statistics.fullSyncs) ?? 0;
   return count > 0 ? { facts: { member: server.member, count } } : null;
 }
 
-function detectSlowFork(server: RedisServer): ServerDetection | null {
+export function detectSlowFork(server: RedisServer): ServerDetection | null {
   const microseconds = getServerInfo(server)?.statistics.lastForkMicroseconds ?? 0;
   return microseconds > slowForkMicroseconds
     ? { facts: { member: server.member, forkMs: Math.round(microseconds / 1000) } }

@@ -6,6 +6,7 @@ import {
 } from "../../../remote/probe/parse/connection-outcomes";
 import type { ClientEndpoint } from "../../api/clients";
 import type { EngineDefinition } from "../../api/engine";
+import { appendFindings, prefixFindings, type SharedFindings } from "../../api/findings";
 import type { MemberConfig, MemberProbeResults, SettingFields } from "../../api/member";
 import type { DetectedProblem } from "../../api/rules";
 import { findContainer } from "../control/container";
@@ -53,6 +54,16 @@ export type SnapshotWithAddressCheck<S> = S & {
 
 const checkEveryMs = 300_000;
 
+const addressCheckFindings = {
+  // The level is only `watch`, because some NAT gateways do not route a host back to itself.
+  AdvertisedAddressUnreachable: {
+    level: "watch",
+    consequences: ["some-clients-refused unchecked"],
+    checks: "states-its-cause",
+    find: ({ unreachableAddresses }) => unreachableAddresses,
+  },
+} satisfies Required<SharedFindings<keyof typeof en, SnapshotWithAddressCheck<object>>>;
+
 /**
  * Extends an engine so that it reports advertised addresses that lead nowhere.
  *
@@ -77,13 +88,10 @@ export function withAddressCheck<F extends SettingFields, P extends Probes, S ex
       testedPorts: members.flatMap((member) => listTestedPorts(adapter, member)),
     }),
     listEndpoints: (snapshot) => [...snapshot.testedPorts, ...(engine.listEndpoints?.(snapshot) ?? [])],
-    health: [
-      ...engine.health,
-      {
-        code: `${adapter.engine}/AdvertisedAddressUnreachable`,
-        find: ({ unreachableAddresses }: SnapshotWithAddressCheck<S>) => unreachableAddresses,
-      },
-    ],
+    findings: appendFindings<SnapshotWithAddressCheck<S>>(
+      engine.findings,
+      prefixFindings(adapter.engine, addressCheckFindings),
+    ),
   };
 }
 

@@ -3,6 +3,7 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../remote/probe/probe";
+import { listRules, prefixFindings, type SharedFindings } from "../../api/findings";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../network/loopback";
 import {
@@ -12,6 +13,7 @@ import {
   type ClientRoutingEngineId,
   type MemberClientRoutingStatus,
 } from "./routing";
+import type messages from "./messages.en.json";
 
 type RouteOutcome =
   | { readonly kind: "leader" | "read-only" | "stranger" }
@@ -102,33 +104,61 @@ function detectDuplicates(members: readonly MemberClientRoutingStatus[]): readon
   return duplicates.slice(0, 1);
 }
 
-const routingFaults = [
-  ["ClientAddressOnReplica", (members) => detectOutcome(members, "replica")],
-  ["ClientAddressOnStranger", (members) => detectOutcome(members, "stranger")],
-  ["ClientAddressReadOnly", (members) => detectOutcome(members, "read-only")],
-  ["ClientAddressDuplicated", detectDuplicates],
-  ["ClientAddressUnreachable", (members) => detectOutcome(members, "unreachable")],
-] as const satisfies readonly (readonly [string, typeof detectDuplicates])[];
+type Routed = SnapshotWithClientRouting<object>;
 
-export function createClientAddressRules<S>(
-  engine: ClientRoutingEngineId,
-): readonly FindingRule<SnapshotWithClientRouting<S>>[] {
-  return [
-    ...routingFaults.map(([name, find]): FindingRule<SnapshotWithClientRouting<S>> => ({
-      code: prefixMessageCodeWithEngine(engine, name),
-      find: ({ clientRouting }) => find(clientRouting),
-    })),
-    {
-      code: prefixMessageCodeWithEngine(engine, "ClientAddressUnchecked"),
-      find: ({ clientRouting }) => {
-        const unconfirmedReason = explainUntestedClientAddress(clientRouting);
-        return unconfirmedReason === null
-          ? []
-          : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, unconfirmedReason }));
-      },
+const createOutcomeRule =
+  (kind: RouteOutcome["kind"]): FindingRule<Routed> =>
+  ({ clientRouting }) =>
+    detectOutcome(clientRouting, kind);
+
+const routingFaults = {
+  ClientAddressOnReplica: {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: "states-its-cause",
+    find: createOutcomeRule("replica"),
+  },
+  ClientAddressOnStranger: {
+    level: "critical",
+    consequences: ["clients-refused now", "data-lost eventually"],
+    checks: "states-its-cause",
+    find: createOutcomeRule("stranger"),
+  },
+  ClientAddressReadOnly: {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: "states-its-cause",
+    find: createOutcomeRule("read-only"),
+  },
+  ClientAddressDuplicated: {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+    find: ({ clientRouting }) => detectDuplicates(clientRouting),
+  },
+  ClientAddressUnreachable: {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: [],
+    find: createOutcomeRule("unreachable"),
+  },
+} satisfies SharedFindings<keyof typeof messages, Routed>;
+
+export const clientAddressFindings = {
+  ...routingFaults,
+  ClientAddressUnchecked: {
+    level: "unknown",
+    consequences: ["clients-refused unchecked"],
+    find: ({ clientRouting }) => {
+      const unconfirmedReason = explainUntestedClientAddress(clientRouting);
+      if (unconfirmedReason === null) return [];
+      return detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, unconfirmedReason }));
     },
-  ];
-}
+  },
+} satisfies Required<SharedFindings<keyof typeof messages, Routed>>;
 
 /**
  * Checks that the address that applications use (virtual IP, proxy or DNS name) leads to the writable leader. Returns
@@ -140,10 +170,9 @@ export function checkClientsReachLeader(
 ): Message | null {
   // There is nothing to check if no address for applications (virtual IP, proxy or DNS name) is configured any more.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
-  for (const [name, find] of routingFaults) {
-    const [seen] = find(members);
-    if (seen !== undefined && seen.level !== "degraded")
-      return createMessage(prefixMessageCodeWithEngine(engine, name), seen.facts);
+  for (const { code, find } of listRules<Routed>(prefixFindings(engine, routingFaults))) {
+    const [seen] = find({ clientRouting: members });
+    if (seen !== undefined && seen.level !== "degraded") return { code, facts: seen.facts };
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
   return (

@@ -3,10 +3,11 @@ import type { ClientQuery } from "../../../../contract/model/client-check";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../remote/probe/probe";
 import type { ClientEndpoint, ClientQueryRequest } from "../../api/clients";
 import type { EngineDefinition } from "../../api/engine";
+import { appendFindings, prefixFindings } from "../../api/findings";
 import type { MemberProbeResults, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
 import { listHostAddressesScript, parseAddresses } from "../network/host-addresses";
-import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
+import { checkClientsReachLeader, clientAddressFindings } from "./client-address";
 import { describeClientPath } from "./client-path";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -136,7 +137,7 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
       buildClientQuery: ({ clientRouting }: SnapshotWithClientRouting<S>, query: ClientQuery) =>
         buildClientQuery(adapter, clientRouting, query),
     }),
-    health: [...engine.health, ...createClientAddressRules<S>(id)],
+    findings: appendFindings<SnapshotWithClientRouting<S>>(engine.findings, prefixFindings(id, clientAddressFindings)),
     recoveries: engine.recoveries.map(extend),
     describeClients: ({ clientRouting }) =>
       describeClientPath(id, clientRouting, Object.values(adapter.leaderChanges).includes("election")),

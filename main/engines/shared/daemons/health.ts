@@ -1,9 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
-import type { FindingRule } from "../../api/rules";
+import type { FindingDeclaration } from "../../api/findings";
 import { listMembersInUnknownState, type MemberWithProcess } from "../process/member-process";
 import { createMemberHealthRuleFactory, createProbeFailureRule } from "../health/member-rule";
-import { markAsUnmonitoredMemberRule } from "../health/unmonitored";
 import type { DaemonEngine } from "./messages";
 import type { BaseDaemonStatus } from "./daemon-state";
 
@@ -16,27 +15,34 @@ export interface UnmonitoredDaemon {
 type AnyDaemon = BaseDaemonStatus<MemberWithProcess["memberConfig"]>;
 
 /**
- * Creates the health rules common to all daemons: hung, restarting repeatedly, and unreadable. `getServiceName`
+ * Declares the findings common to all daemons: hung, restarting repeatedly, and unreadable. `getServiceName`
  * returns a daemon's display name.
  */
-export function createDaemonHealthRules<S, D extends AnyDaemon>(
+export function declareDaemonFindings<S, D extends AnyDaemon>(
   engine: DaemonEngine,
   listDaemons: (snapshot: S) => readonly D[],
   getServiceName: (daemon: D) => string,
 ) {
   const each = createMemberHealthRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
-  const rule = {
-    hung: each(`${engine}/DaemonHung`, (daemon) =>
+  const hung = {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: [],
+    find: each((daemon) =>
       daemon.memberState.kind === "hung"
         ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
         : null,
     ),
-    keepsRestarting: each(`${engine}/KeepsRestarting`, (daemon) =>
-      daemon.keepsRestarting ? { of: "liveness" } : null,
-    ),
-  };
-  const notRead: FindingRule<S> = {
-    code: `${engine}/DaemonNotRead`,
+  } satisfies FindingDeclaration<S>;
+  const keepsRestarting = {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    find: each((daemon) => (daemon.keepsRestarting ? { of: "liveness" } : null)),
+  } satisfies FindingDeclaration<S>;
+  const notRead = {
+    level: "unknown",
+    consequences: [],
     find: (snapshot) =>
       listMembersInUnknownState(listDaemons(snapshot)).map(({ member, answer, memberState }) => ({
         subject: { kind: "member", member },
@@ -45,21 +51,23 @@ export function createDaemonHealthRules<S, D extends AnyDaemon>(
         unconfirmedReason:
           "reason" in memberState ? memberState.reason : createMessage(`${engine}/does-not-run`, { member }),
       })),
-  };
-  return { ...rule, each, notRead };
+  } satisfies FindingDeclaration<S>;
+  return { each, hung, keepsRestarting, notRead };
 }
 
 /**
- * Creates a rule that reports an unknown state for each daemon that the cluster refers to but Evenkeel does not
+ * Declares `DaemonNotFound`, which reports an unknown state for each daemon that the cluster refers to but Evenkeel does not
  * monitor.
  */
-export function createUnmonitoredDaemonRule<S>(
+export function declareUnmonitoredDaemons<S>(
   engine: DaemonEngine,
   missing: (snapshot: S) => readonly UnmonitoredDaemon[],
   listReporters: (snapshot: S) => readonly AnyDaemon[],
-): FindingRule<S> {
-  return markAsUnmonitoredMemberRule({
-    code: `${engine}/DaemonNotFound`,
+): FindingDeclaration<S> {
+  return {
+    level: "unknown",
+    consequences: [],
+    findsUnmonitored: true,
     find: (snapshot) =>
       missing(snapshot).map(({ service, name }) => ({
         subject: { kind: "object", object: `${service} ${name}`, member: "" },
@@ -67,16 +75,15 @@ export function createUnmonitoredDaemonRule<S>(
         evidence: listReporters(snapshot).map(({ answer }) => answer.evidence.id),
         unconfirmedReason: createMessage(`${engine}/not-found`, { service, name }),
       })),
-  });
+  };
 }
 
-/** Creates a rule that reports active, standby and observer daemons for which some probes failed. */
-export function createIncompleteStatusRule<S, D extends AnyDaemon>(
-  engine: DaemonEngine,
+/** Declares `DaemonPartlyRead`, for the active, standby and observer daemons for which some probes failed. */
+export function declarePartlyReadDaemons<S, D extends AnyDaemon>(
   listDaemons: (snapshot: S) => readonly D[],
   listReadings: (daemon: D) => readonly (Reading<unknown> | null)[],
-): FindingRule<S> {
-  return createProbeFailureRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
+): FindingDeclaration<S> {
+  const find = createProbeFailureRule<S>((snapshot) =>
     listDaemons(snapshot)
       .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
       .map((daemon) => ({
@@ -86,6 +93,7 @@ export function createIncompleteStatusRule<S, D extends AnyDaemon>(
         ),
       })),
   );
+  return { level: "unknown", consequences: [], find };
 }
 
 /**

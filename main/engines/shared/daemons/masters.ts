@@ -1,6 +1,5 @@
 // What NameNodes, ResourceManagers and Spark masters have in common: one of them is active, and the others stand by.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { FindingCode } from "../../../../contract/model/health";
 import type { ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import type { ShortfallKind } from "../../api/safety";
 import { isMemberStateUnknown } from "../process/member-process";
@@ -62,17 +61,11 @@ export function detectNoActiveMaster(
   ];
 }
 
-export function createTwoActiveRule<S>(
-  code: FindingCode,
-  listActive: (snapshot: S) => readonly Master[],
-): FindingRule<S> {
-  return {
-    code,
-    find: (snapshot: S) => {
-      const active = listActive(snapshot);
-      if (active.length < 2) return [];
-      const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: { kind: "cluster" } as const, facts: { members: joinMemberNames(active) }, evidence }];
-    },
+export function createTwoActiveRule<S>(listActive: (snapshot: S) => readonly Master[]): FindingRule<S> {
+  return (snapshot: S) => {
+    const active = listActive(snapshot);
+    if (active.length < 2) return [];
+    const evidence = active.map(({ answer }) => answer.evidence.id);
+    return [{ subject: { kind: "cluster" } as const, facts: { members: joinMemberNames(active) }, evidence }];
   };
 }

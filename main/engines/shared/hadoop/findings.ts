@@ -1,8 +1,8 @@
-import type { Findings } from "../../api/findings";
+import type { SharedProperties } from "../../api/findings";
 import type messages from "./messages.en.json";
 
-export const hadoopFindings: Findings<keyof typeof messages> = {
+/** HDFS and YARN each add their own rule. */
+export const hadoopFindings = {
   AdvertisesLoopback: { level: "degraded", consequences: ["some-clients-refused now"], checks: "states-its-cause" },
-  ConfigurationInvalid: { level: "degraded", consequences: ["start-fails on-restart"], checks: "states-its-cause" },
   StillStarting: { level: "degraded", traits: ["run-effect"], consequences: [] },
-};
+} satisfies SharedProperties<keyof typeof messages>;

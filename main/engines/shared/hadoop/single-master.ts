@@ -1,4 +1,4 @@
-import type { FindingRule } from "../../api/rules";
+import { listRules, mergeFindings, type FindingEntry, type FindingTable } from "../../api/findings";
 
 /**
  * A message parameter that selects the wording for a cluster with a single NameNode or ResourceManager, that is,
@@ -6,12 +6,19 @@ import type { FindingRule } from "../../api/rules";
  */
 const singleMasterParams = { topology: "single" } as const;
 
-/** Wraps a rule so that its findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */
-export function rewordRuleForSingleMaster<S>(rule: FindingRule<S>, isSingle: (snapshot: S) => boolean): FindingRule<S> {
-  const find = (snapshot: S) =>
-    rule
-      .find(snapshot)
-      .map((seen) => (isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMasterParams } } : seen));
-  // The type assertion is safe because the wrapper changes only the message parameters of each finding.
-  return { ...rule, find } as FindingRule<S>;
+/** Wraps the rules, so that their findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */
+export function rewordForSingleMaster<S>(
+  findings: FindingTable<S>,
+  isSingle: (snapshot: S) => boolean,
+): FindingTable<S> {
+  const reworded = listRules(findings).map(({ code, find }): [string, FindingEntry<S>] => [
+    code,
+    {
+      find: (snapshot) =>
+        find(snapshot).map((seen) =>
+          isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMasterParams } } : seen,
+        ),
+    },
+  ]);
+  return mergeFindings(findings, Object.fromEntries(reworded));
 }

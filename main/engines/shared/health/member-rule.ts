@@ -1,5 +1,4 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import type { FindingCode } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { Measurements } from "../../../../contract/model/thresholds";
 import type { Reading } from "../../../remote/probe/probe";
@@ -31,25 +30,22 @@ export function createMemberHealthRuleFactory<
 >(
   getMembers: (snapshot: S) => readonly M[],
   defaultReading: ReadingName,
-): (code: FindingCode, detect: (member: M, snapshot: S) => MemberDetection<ReadingName> | null) => FindingRule<S> {
-  return (code, detect) => ({
-    code,
-    find: (snapshot) =>
-      getMembers(snapshot).flatMap((member): readonly DetectedProblem[] => {
-        const seen = detect(member, snapshot);
-        if (seen === null) return [];
-        return [
-          {
-            subject: { kind: "member", member: member.member },
-            facts: { member: member.member, ...seen.facts },
-            evidence: [member[seen.of ?? defaultReading].evidence.id],
-            ...(seen.level !== undefined && { level: seen.level }),
-            ...(seen.traits !== undefined && { traits: seen.traits }),
-            ...(seen.measured !== undefined && { measured: seen.measured }),
-          },
-        ];
-      }),
-  });
+): (detect: (member: M, snapshot: S) => MemberDetection<ReadingName> | null) => FindingRule<S> {
+  return (detect) => (snapshot) =>
+    getMembers(snapshot).flatMap((member): readonly DetectedProblem[] => {
+      const seen = detect(member, snapshot);
+      if (seen === null) return [];
+      return [
+        {
+          subject: { kind: "member", member: member.member },
+          facts: { member: member.member, ...seen.facts },
+          evidence: [member[seen.of ?? defaultReading].evidence.id],
+          ...(seen.level !== undefined && { level: seen.level }),
+          ...(seen.traits !== undefined && { traits: seen.traits }),
+          ...(seen.measured !== undefined && { measured: seen.measured }),
+        },
+      ];
+    });
 }
 
 /** One member's value for something on which all members should agree. */
@@ -63,18 +59,14 @@ interface ReportedValue {
 
 /** Creates a rule that fires if members report different values. Members that do not respond are ignored. */
 export function createDisagreementRule<S>(
-  code: FindingCode,
   listValues: (snapshot: S) => readonly ReportedValue[],
   { fact = "members" }: { readonly fact?: string } = {},
 ): FindingRule<S> {
-  return {
-    code,
-    find: (snapshot) => {
-      const values = listValues(snapshot);
-      if (new Set(values.map(({ says }) => says)).size < 2) return [];
-      const text = values.map(({ member, says, shown = says }) => `${member}: ${shown}`).join(", ");
-      return [{ subject: { kind: "cluster" }, facts: { [fact]: text }, evidence: values.map((one) => one.evidence) }];
-    },
+  return (snapshot) => {
+    const values = listValues(snapshot);
+    if (new Set(values.map(({ says }) => says)).size < 2) return [];
+    const text = values.map(({ member, says, shown = says }) => `${member}: ${shown}`).join(", ");
+    return [{ subject: { kind: "cluster" }, facts: { [fact]: text }, evidence: values.map((one) => one.evidence) }];
   };
 }
 
@@ -83,22 +75,18 @@ export function createDisagreementRule<S>(
  * reported.
  */
 export function createDiffersFromMajorityRule<S>(
-  code: FindingCode,
   listValues: (snapshot: S) => readonly ReportedValue[],
 ): FindingRule<S> {
-  return {
-    code,
-    find: (snapshot) => {
-      const values = listValues(snapshot);
-      const majority = findMajorityValue(values.map(({ says }) => String(says)));
-      return values
-        .filter(({ says }) => String(says) !== majority)
-        .map(({ member, says, evidence }) => ({
-          subject: { kind: "member", member },
-          facts: { member, says },
-          evidence: [evidence],
-        }));
-    },
+  return (snapshot) => {
+    const values = listValues(snapshot);
+    const majority = findMajorityValue(values.map(({ says }) => String(says)));
+    return values
+      .filter(({ says }) => String(says) !== majority)
+      .map(({ member, says, evidence }) => ({
+        subject: { kind: "member", member },
+        facts: { member, says },
+        evidence: [evidence],
+      }));
   };
 }
 
@@ -107,25 +95,21 @@ export function createDiffersFromMajorityRule<S>(
  * that cannot be read would be shown as healthy.
  */
 export function createProbeFailureRule<S>(
-  code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],
-): FindingRule<S> {
-  return {
-    code,
-    find: (snapshot) =>
-      read(snapshot).flatMap(({ member, readings }) =>
-        readings.flatMap((reading): readonly SuspectedProblem[] =>
-          reading.kind === "value"
-            ? []
-            : [
-                {
-                  subject: { kind: "object", object: reading.evidence.id, member },
-                  facts: { member },
-                  evidence: [reading.evidence.id],
-                  unconfirmedReason: reading.reason,
-                },
-              ],
-        ),
+): FindingRule<S, SuspectedProblem> {
+  return (snapshot) =>
+    read(snapshot).flatMap(({ member, readings }) =>
+      readings.flatMap((reading): readonly SuspectedProblem[] =>
+        reading.kind === "value"
+          ? []
+          : [
+              {
+                subject: { kind: "object", object: reading.evidence.id, member },
+                facts: { member },
+                evidence: [reading.evidence.id],
+                unconfirmedReason: reading.reason,
+              },
+            ],
       ),
-  };
+    );
 }

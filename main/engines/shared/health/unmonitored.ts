@@ -1,5 +1,5 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
-import type { FindingRule } from "../../api/rules";
+import type { FindingDeclaration } from "../../api/findings";
 
 /** A server that the cluster reports as one of its members but that is not in Evenkeel's inventory. */
 export interface UnmonitoredMember {
@@ -10,26 +10,19 @@ export interface UnmonitoredMember {
   readonly evidence: readonly EvidenceId[];
 }
 
-/**
- * Creates the health rule that detects servers that belong to the cluster but are not monitored by Evenkeel. Every
- * engine has one such rule.
- */
-export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): FindingRule<S> {
-  return markAsUnmonitoredMemberRule<S>({
-    code: "discover/MemberNotMonitored",
-    find: (snapshot: S) =>
-      find(snapshot).map(({ name, address, evidence }) => ({
-        subject: { kind: "object", object: name, member: name } as const,
+/** Declares `discover/MemberNotMonitored`, for an engine that has no finding of its own with `findsUnmonitored`. */
+export function declareUnmonitoredMembers<S>(
+  listMembers: (snapshot: S) => readonly UnmonitoredMember[],
+): FindingDeclaration<S> {
+  return {
+    level: "watch",
+    consequences: [],
+    findsUnmonitored: true,
+    find: (snapshot) =>
+      listMembers(snapshot).map(({ name, address, evidence }) => ({
+        subject: { kind: "object", object: name, member: name },
         facts: { name, address },
         evidence,
       })),
-  });
-}
-
-/**
- * Marks an engine's own rule as detecting unmonitored members. The UI offers "Discover again" and "Add a server" next
- * to its findings.
- */
-export function markAsUnmonitoredMemberRule<S>(rule: FindingRule<S>): FindingRule<S> {
-  return { ...rule, findsUnmonitored: true };
+  };
 }

@@ -1,4 +1,5 @@
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { CommonFindingGroup } from "../../api/findings";
+import type { DetectedProblem } from "../../api/rules";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
 import { harmByShortfall, listTakeoverObstacles } from "./takeover";
 
@@ -16,35 +17,40 @@ const setupFaults: readonly ShortfallKind[] = [
   "differs",
 ];
 
-/** Creates the rules that show, while the leader still serves, what would go wrong in a failover. */
-export function createTakeoverRules<S>(
-  listGroups: (snapshot: S) => readonly TakeoverGroup[],
-): readonly FindingRule<S>[] {
+/** Declares the findings that show, while the leader still serves, what would go wrong in a failover. */
+export function declareTakeoverFindings<S>(listGroups: (snapshot: S) => readonly TakeoverGroup[]) {
   const find = (select: (shortfall: Shortfall, blocksFailover: boolean) => boolean) => (snapshot: S) =>
     listGroups(snapshot).flatMap((group) => detectShortfalls(group, select));
-  return [
-    {
-      code: "safety/FailoverBlocked",
+  return {
+    "safety/FailoverBlocked": {
+      level: "degraded",
+      traits: ["absence-effect"],
+      consequences: ["clients-refused on-failure"],
+      checks: "states-its-cause",
       find: find(
         ({ kind }, blocksFailover) =>
           blocksFailover && kind !== "missing-data" && (setupFaults.includes(kind) || kind === "excluded"),
       ),
     },
-    {
-      code: "safety/SuccessorLacksData",
+    "safety/SuccessorLacksData": {
+      level: "watch",
+      kind: "data",
+      consequences: ["data-lost on-leader-change"],
       find: find(({ kind }) => kind === "missing-data"),
     },
-    {
-      code: "safety/WritesMayBeSkipped",
+    "safety/WritesMayBeSkipped": {
+      level: "watch",
+      consequences: ["data-lost on-leader-change"],
       find: find(({ kind }) => kind === "may-miss-writes"),
     },
-    {
-      code: "safety/SuccessorDiffers",
+    "safety/SuccessorDiffers": {
+      level: "watch",
+      consequences: [],
       find: find(
         ({ kind }, blocksFailover) => !blocksFailover && kind !== "missing-data" && setupFaults.includes(kind),
       ),
     },
-  ];
+  } satisfies CommonFindingGroup<S>;
 }
 
 function detectShortfalls(

@@ -4,8 +4,9 @@ import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { dataDiffersCode } from "../../../../contract/logic/verification";
 import type { DataDifference } from "../../../../contract/model/verification";
+import type { CommonFindingGroup } from "../../api/findings";
 import type { RecoveryAction } from "../../api/recovery";
-import type { DetectedProblem, FindingRule } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import type { EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safety";
 
 export interface KnownDifferences {
@@ -51,15 +52,20 @@ function describeByMember(differences: readonly DataDifference[]): readonly (Mes
   });
 }
 
-export const dataDiffersRule: FindingRule<unknown> = {
-  code: dataDiffersCode,
-  find: (snapshot) =>
-    describeByMember(listDataDifferences(snapshot)).map((facts) => ({
-      subject: { kind: "member", member: facts.member },
-      facts,
-      evidence: [],
-    })),
-};
+export const dataDifferenceFindings = {
+  [dataDiffersCode]: {
+    level: "degraded",
+    kind: "data",
+    consequences: ["data-lost now"],
+    checks: "states-its-cause",
+    find: (snapshot) =>
+      describeByMember(listDataDifferences(snapshot)).map((facts) => ({
+        subject: { kind: "member", member: facts.member },
+        facts,
+        evidence: [],
+      })),
+  },
+} satisfies CommonFindingGroup<unknown>;
 
 export function addDataShortfalls(snapshot: unknown, group: TakeoverGroup): TakeoverGroup {
   const candidates = group.candidates.map((candidate) => {

@@ -1,8 +1,16 @@
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import type { FindingCode } from "../../../../contract/model/health";
 import type { EvidenceId } from "../../../../contract/model/metric";
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem, FindingRule, SuspectedProblem } from "../../api/rules";
 import { type Application, formatLabels, startupMs } from "../application-state";
+import {
+  stateDetail,
+  checkExecutorStart,
+  checkExecutorMemory,
+  quoteDriver,
+  checkLostExecutor,
+  checkRunningExecutor,
+} from "../diagnostics/applications";
 import { recentMs } from "../probes";
 import type { StageSkew } from "../readings/applications";
 import type { Executor, Stage } from "../readings/driver";
@@ -15,25 +23,21 @@ function listEvidence({ leader }: SparkSnapshot): readonly EvidenceId[] {
 }
 
 function createApplicationRule(
-  code: FindingCode,
   detect: (application: Application, snapshot: SparkSnapshot) => Facts | null,
 ): FindingRule<SparkSnapshot> {
-  return {
-    code,
-    find: (snapshot: SparkSnapshot) =>
-      snapshot.applications.flatMap((one): readonly DetectedProblem[] => {
-        const facts = detect(one, snapshot);
-        return facts === null
-          ? []
-          : [
-              {
-                subject: { kind: "object", object: one.id, member: "" },
-                facts: { application: one.label, ...facts },
-                evidence: listEvidence(snapshot),
-              },
-            ];
-      }),
-  };
+  return (snapshot: SparkSnapshot) =>
+    snapshot.applications.flatMap((one): readonly DetectedProblem[] => {
+      const facts = detect(one, snapshot);
+      return facts === null
+        ? []
+        : [
+            {
+              subject: { kind: "object", object: one.id, member: "" },
+              facts: { application: one.label, ...facts },
+              evidence: listEvidence(snapshot),
+            },
+          ];
+    });
 }
 
 /** Lists the executors or stages that ended lately for a matching reason, newest first. */
@@ -115,104 +119,174 @@ function isSkewed({ slowest, median }: StageSkew): boolean {
   return slowest.runMs >= 60_000 && slowest.runMs >= 5 * median.runMs;
 }
 
-export const applicationRules: readonly FindingRule<SparkSnapshot>[] = [
-  createApplicationRule("spark/ApplicationDoesNotFit", describeMisfit),
-  createApplicationRule("spark/ExecutorsFailing", (one, snapshot) => {
-    const failing = listFailingWorkers(one, snapshot);
-    return failing.length === 0 ? null : { workers: formatNameList(failing.map(({ member }) => member)) };
-  }),
-  createApplicationRule("spark/ApplicationWaits", (one, snapshot) => {
-    const { waitMs, diagnostics } = one;
-    // Queueing is normal on YARN.
-    if (waitMs === null || waitMs < (snapshot.workers === null ? 300_000 : 60_000)) return null;
-    if (describeMisfit(one, snapshot) !== null || listFailingWorkers(one, snapshot).length > 0) return null;
-    const holder = snapshot.applications.reduce((most, other) =>
-      (other.cores ?? 0) > (most.cores ?? 0) ? other : most,
-    );
-    const cause = explainWait(one, snapshot);
-    return { waitMs, cause, detail: `spark/wait.${cause}`, holder: holder.label, said: diagnostics ?? "" };
-  }),
-  createApplicationRule("spark/ExecutorsOutOfMemory", (one) => {
-    const lost = listRecent(one, one.report?.executors, isOutOfMemory);
-    return lost[0] ? { count: lost.length, executor: lost[0].id, host: lost[0].host, said: lost[0].reason } : null;
-  }),
-  createApplicationRule("spark/ExecutorsLost", (one, { workers }) => {
-    const lost = listRecent(one, one.report?.executors, (reason) => !isOutOfMemory(reason) && !isIntended(reason));
-    // Spark 2.4 tells the driver no exit code. The master shows whether an executor died on a worker that still runs.
-    const hasCrashed = lost.some(({ id }) =>
-      one.report?.page?.launches.some(
-        (launch) =>
-          String(launch.id) === id &&
-          launch.state === "EXITED" &&
-          workers?.some((worker) => worker.id === launch.workerId && worker.isServing),
-      ),
-    );
-    return lost[0] &&
-      (hasCrashed || lost.some(({ reason }) => reason.includes("heartbeat timed out")) || lost.length >= 3)
-      ? { count: lost.length, host: lost[0].host, said: lost[0].reason }
-      : null;
-  }),
-  createApplicationRule("spark/FetchFailures", (one) => {
-    const failed = listRecent(one, one.report?.stages, isFetchFailure);
-    return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
-  }),
-  createApplicationRule("spark/JobsFailing", (one) => {
-    const failed = listRecent(
-      one,
-      one.report?.stages,
-      (reason) => reason.startsWith("Job aborted") && !isFetchFailure(reason),
-    );
-    return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
-  }),
-  createApplicationRule("spark/ApplicationStalled", ({ stalledMs }) => (stalledMs >= 60_000 ? { stalledMs } : null)),
-  createApplicationRule("spark/StageNotAdvancing", ({ report, startedAtMs, elapsedMs }) => {
-    const stage = report?.stages?.findLast(
-      ({ isActive, activeTasks, completeTasks }) => isActive && activeTasks > 0 && completeTasks === 0,
-    );
-    const forMs = startedAtMs + elapsedMs - (stage?.startedAtMs ?? Infinity);
-    // A stream's receiver is a task that never ends.
-    return stage && forMs > 3_600_000 && report?.streams?.length === 0 ? { stage: String(stage.id), forMs } : null;
-  }),
-  createApplicationRule("spark/StreamStalled", ({ withoutBatchMs: forMs }) => (forMs >= 180_000 ? { forMs } : null)),
-  createApplicationRule("spark/EventsDropped", ({ report }) =>
-    report?.droppedEvents ? { count: report.droppedEvents } : null,
-  ),
-  createApplicationRule("spark/GarbageCollectionHigh", ({ report }) => {
-    const worst = report?.executors?.find(
-      ({ isActive, taskMs, collectionMs }) => isActive && taskMs > 600_000 && collectionMs > 0.3 * taskMs,
-    );
-    return worst
-      ? { executor: worst.id, host: worst.host, collectionMs: worst.collectionMs, taskMs: worst.taskMs }
-      : null;
-  }),
+export const applicationFindings = {
+  "spark/ApplicationDoesNotFit": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [stateDetail],
+    find: createApplicationRule(describeMisfit),
+  },
+  "spark/ExecutorsFailing": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [checkExecutorStart],
+    find: createApplicationRule((one, snapshot) => {
+      const failing = listFailingWorkers(one, snapshot);
+      return failing.length === 0 ? null : { workers: formatNameList(failing.map(({ member }) => member)) };
+    }),
+  },
+  "spark/ApplicationWaits": {
+    level: "degraded",
+    traits: ["slowness"],
+    consequences: ["some-clients-refused now"],
+    checks: [checkExecutorStart, stateDetail],
+    find: createApplicationRule((one, snapshot) => {
+      const { waitMs, diagnostics } = one;
+      // Queueing is normal on YARN.
+      if (waitMs === null || waitMs < (snapshot.workers === null ? 300_000 : 60_000)) return null;
+      if (describeMisfit(one, snapshot) !== null || listFailingWorkers(one, snapshot).length > 0) return null;
+      const holder = snapshot.applications.reduce((most, other) =>
+        (other.cores ?? 0) > (most.cores ?? 0) ? other : most,
+      );
+      const cause = explainWait(one, snapshot);
+      return { waitMs, cause, detail: `spark/wait.${cause}`, holder: holder.label, said: diagnostics ?? "" };
+    }),
+  },
+  "spark/ExecutorsOutOfMemory": {
+    level: "degraded",
+    consequences: ["work-ended now"],
+    checks: [checkExecutorMemory],
+    find: createApplicationRule((one) => {
+      const lost = listRecent(one, one.report?.executors, isOutOfMemory);
+      return lost[0] ? { count: lost.length, executor: lost[0].id, host: lost[0].host, said: lost[0].reason } : null;
+    }),
+  },
+  "spark/ExecutorsLost": {
+    level: "watch",
+    traits: ["run-effect"],
+    consequences: ["work-ended now"],
+    checks: [quoteDriver, checkLostExecutor],
+    find: createApplicationRule((one, { workers }) => {
+      const lost = listRecent(one, one.report?.executors, (reason) => !isOutOfMemory(reason) && !isIntended(reason));
+      // Spark 2.4 tells the driver no exit code. The master shows whether an executor died on a worker that still runs.
+      const hasCrashed = lost.some(({ id }) =>
+        one.report?.page?.launches.some(
+          (launch) =>
+            String(launch.id) === id &&
+            launch.state === "EXITED" &&
+            workers?.some((worker) => worker.id === launch.workerId && worker.isServing),
+        ),
+      );
+      return lost[0] &&
+        (hasCrashed || lost.some(({ reason }) => reason.includes("heartbeat timed out")) || lost.length >= 3)
+        ? { count: lost.length, host: lost[0].host, said: lost[0].reason }
+        : null;
+    }),
+  },
+  "spark/FetchFailures": {
+    level: "degraded",
+    consequences: ["work-ended eventually"],
+    checks: [quoteDriver, checkLostExecutor],
+    find: createApplicationRule((one) => {
+      const failed = listRecent(one, one.report?.stages, isFetchFailure);
+      return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
+    }),
+  },
+  "spark/JobsFailing": {
+    level: "watch",
+    consequences: ["work-ended now"],
+    checks: [quoteDriver],
+    find: createApplicationRule((one) => {
+      const failed = listRecent(
+        one,
+        one.report?.stages,
+        (reason) => reason.startsWith("Job aborted") && !isFetchFailure(reason),
+      );
+      return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
+    }),
+  },
+  "spark/ApplicationStalled": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [checkRunningExecutor],
+    find: createApplicationRule(({ stalledMs }) => (stalledMs >= 60_000 ? { stalledMs } : null)),
+  },
+  "spark/StageNotAdvancing": {
+    level: "watch",
+    consequences: [],
+    find: createApplicationRule(({ report, startedAtMs, elapsedMs }) => {
+      const stage = report?.stages?.findLast(
+        ({ isActive, activeTasks, completeTasks }) => isActive && activeTasks > 0 && completeTasks === 0,
+      );
+      const forMs = startedAtMs + elapsedMs - (stage?.startedAtMs ?? Infinity);
+      // A stream's receiver is a task that never ends.
+      return stage && forMs > 3_600_000 && report?.streams?.length === 0 ? { stage: String(stage.id), forMs } : null;
+    }),
+  },
+  "spark/StreamStalled": {
+    level: "degraded",
+    consequences: ["some-clients-refused now"],
+    checks: [checkRunningExecutor],
+    find: createApplicationRule(({ withoutBatchMs: forMs }) => (forMs >= 180_000 ? { forMs } : null)),
+  },
+  "spark/EventsDropped": {
+    level: "watch",
+    consequences: [],
+    find: createApplicationRule(({ report }) => (report?.droppedEvents ? { count: report.droppedEvents } : null)),
+  },
+  "spark/GarbageCollectionHigh": {
+    level: "watch",
+    consequences: [],
+    find: createApplicationRule(({ report }) => {
+      const worst = report?.executors?.find(
+        ({ isActive, taskMs, collectionMs }) => isActive && taskMs > 600_000 && collectionMs > 0.3 * taskMs,
+      );
+      return worst
+        ? { executor: worst.id, host: worst.host, collectionMs: worst.collectionMs, taskMs: worst.taskMs }
+        : null;
+    }),
+  },
   // The master does not link a driver to its application, but an application cannot be older than its driver.
-  createApplicationRule(
-    "spark/DriverWithoutApplication",
-    ({ workerId, state, elapsedMs, startedAtMs }, { applications }) =>
+  "spark/DriverWithoutApplication": {
+    level: "watch",
+    consequences: [],
+    find: createApplicationRule(({ workerId, state, elapsedMs, startedAtMs }, { applications }) =>
       workerId !== undefined &&
       state === "RUNNING" &&
       elapsedMs > 300_000 &&
       !applications.some((one) => one.workerId === undefined && one.startedAtMs >= startedAtMs)
         ? {}
         : null,
-  ),
-  createApplicationRule("spark/StreamFallsBehind", ({ laggingStreams }) =>
-    laggingStreams.length === 0 ? null : { streams: formatNameList(laggingStreams.map(({ name }) => name)) },
-  ),
-  createApplicationRule("spark/StageSkewed", ({ report }) => {
-    const skew = report?.skew;
-    if (!skew || !isSkewed(skew)) return null;
-    const { stage, slowest, median } = skew;
-    return {
-      stage,
-      ...slowest,
-      medianMs: median.runMs,
-      medianRecords: median.records,
-      cause: slowest.records > 3 * median.records ? "data" : "host",
-    };
-  }),
-  {
-    code: "spark/DriversNotRead",
+    ),
+  },
+  "spark/StreamFallsBehind": {
+    level: "degraded",
+    consequences: [],
+    checks: [checkRunningExecutor],
+    find: createApplicationRule(({ laggingStreams }) =>
+      laggingStreams.length === 0 ? null : { streams: formatNameList(laggingStreams.map(({ name }) => name)) },
+    ),
+  },
+  "spark/StageSkewed": {
+    level: "watch",
+    kind: "placement",
+    consequences: [],
+    find: createApplicationRule(({ report }) => {
+      const skew = report?.skew;
+      if (!skew || !isSkewed(skew)) return null;
+      const { stage, slowest, median } = skew;
+      return {
+        stage,
+        ...slowest,
+        medianMs: median.runMs,
+        medianRecords: median.records,
+        cause: slowest.records > 3 * median.records ? "data" : "host",
+      };
+    }),
+  },
+  "spark/DriversNotRead": {
+    level: "unknown",
+    consequences: [],
     find: (snapshot: SparkSnapshot): readonly SuspectedProblem[] => {
       const unread = snapshot.applications.filter(({ unreadReason }) => unreadReason !== null);
       const unconfirmedReason = unread[0]?.unreadReason;
@@ -228,4 +302,4 @@ export const applicationRules: readonly FindingRule<SparkSnapshot>[] = [
         : [];
     },
   },
-];
+} satisfies FindingGroup<"spark", SparkSnapshot>;

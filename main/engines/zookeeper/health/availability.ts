@@ -1,6 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import type { FindingCode } from "../../../../contract/model/health";
+import type { FindingGroup } from "../../api/findings";
+import { checkLinks } from "../../shared/investigate/check-link";
+import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
+import { joinLogCheck, selectWaiting, exitChecks, cutOffChecks } from "../diagnostics";
+import { listElectionLinks } from "../diagnostics/links";
 import {
   getCurrentEpoch,
   getConfiguredServerList,
@@ -15,22 +21,37 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { type Rule, clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
+import { clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
 
 const listStateEvidence = ({ servers }: EnsembleSnapshot): readonly string[] =>
   servers.flatMap(({ srvr, ruok, liveness }) => [srvr.evidence.id, ruok.evidence.id, liveness.evidence.id]);
 
-export const availabilityRules: readonly Rule[] = [
-  {
-    code: "zookeeper/OnlyServerDown",
+const serverFindingCodes: readonly FindingCode[] = [
+  "zookeeper/ServerStopped",
+  "zookeeper/ServerHung",
+  "zookeeper/ServerCutOff",
+  "zookeeper/ReadOnly",
+];
+
+export const availabilityFindings = {
+  "zookeeper/OnlyServerDown": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: serverFindingCodes,
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!isOnlyServerDown(snapshot)) return [];
       const facts = { member: joinMemberNames(snapshot.servers) };
       return [{ subject: clusterSubject, facts, evidence: listStateEvidence(snapshot) }];
     },
   },
-  {
-    code: "zookeeper/QuorumLost",
+  "zookeeper/QuorumLost": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: serverFindingCodes,
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (!isEnsembleUnavailable(snapshot) || !isMajorityLost(snapshot) || isOnlyServerDown(snapshot)) return [];
       const stillReportingOk = snapshot.servers.filter(
@@ -45,8 +66,12 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: clusterSubject, facts: params, evidence: listStateEvidence(snapshot) }];
     },
   },
-  {
-    code: "zookeeper/NoLeader",
+  "zookeeper/NoLeader": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: serverFindingCodes,
+    checks: [checkLinks(listElectionLinks), joinLogCheck, checkDirectories(selectWaiting)],
     find: (snapshot) => {
       if (!isEnsembleUnavailable(snapshot) || isMajorityLost(snapshot) || isOnlyServerDown(snapshot)) return [];
       const waiting = snapshot.servers.filter(({ memberState }) => memberState.kind === "waiting");
@@ -64,8 +89,13 @@ export const availabilityRules: readonly Rule[] = [
       return [{ ...detection, unconfirmedReason }];
     },
   },
-  {
-    code: "zookeeper/TwoLeaders",
+  "zookeeper/TwoLeaders": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["some-clients-refused now"],
+    explains: ["zookeeper/LeaderViewsDiffer", "zookeeper/EpochsDiffer", "zookeeper/ServerCutOff"],
+    checks: [checkLinks(listElectionLinks)],
     find: (snapshot) => {
       const leaders = listLeaders(snapshot);
       if (leaders.length < 2) return [];
@@ -76,29 +106,46 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: clusterSubject, facts: params, evidence: leaders.map(({ srvr }) => srvr.evidence.id) }];
     },
   },
-  createDisagreementRule(
-    "zookeeper/LeaderViewsDiffer",
-    (snapshot) =>
-      snapshot.servers.flatMap(({ member, leader }) =>
-        leader.kind === "value"
-          ? [
-              {
-                member,
-                says: leader.value,
-                shown: getServerName(snapshot, leader.value),
-                evidence: leader.evidence.id,
-              },
-            ]
-          : [],
-      ),
-    { fact: "views" },
-  ),
-  createServerRule("zookeeper/ServerStopped", (server) => (hasState(server, "stopped") ? { of: "liveness" } : null)),
-  createServerRule("zookeeper/ServerHung", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-  ),
-  {
-    code: "zookeeper/ServerNotRead",
+  "zookeeper/LeaderViewsDiffer": {
+    level: "degraded",
+    kind: "data",
+    consequences: [],
+    checks: [checkLinks(listElectionLinks)],
+    find: createDisagreementRule(
+      (snapshot) =>
+        snapshot.servers.flatMap(({ member, leader }) =>
+          leader.kind === "value"
+            ? [
+                {
+                  member,
+                  says: leader.value,
+                  shown: getServerName(snapshot, leader.value),
+                  evidence: leader.evidence.id,
+                },
+              ]
+            : [],
+        ),
+      { fact: "views" },
+    ),
+  },
+  "zookeeper/ServerStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: ["replication-stops now"],
+    checks: exitChecks,
+    find: createServerRule((server) => (hasState(server, "stopped") ? { of: "liveness" } : null)),
+  },
+  "zookeeper/ServerHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: ["replication-stops now"],
+    find: createServerRule(({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  },
+  "zookeeper/ServerNotRead": {
+    level: "unknown",
+    consequences: [],
     find: (snapshot) =>
       listMembersInUnknownState(snapshot.servers).map((server) => ({
         subject: toSubject(server),
@@ -108,23 +155,44 @@ export const availabilityRules: readonly Rule[] = [
           "reason" in server.memberState ? server.memberState.reason : createMessage("zookeeper/not-serving"),
       })),
   },
-  createProbeFailureRule("zookeeper/ServerPartlyRead", (snapshot) =>
-    listServersServingClients(snapshot).map((server) => ({
-      member: server.member,
-      readings: [
-        server.measured,
-        server.srvr,
-        server.liveness,
-        ...(needsServerListFromConfigFile(server) ? [] : [server.list]),
-      ],
-    })),
-  ),
-  createServerRule("zookeeper/ServerCutOff", (server, snapshot) =>
-    hasState(server, "waiting") && !isEnsembleUnavailable(snapshot) ? { of: "srvr" } : null,
-  ),
-  createServerRule("zookeeper/ReadOnly", (server) => (hasState(server, "read-only") ? {} : null)),
-  createServerRule("zookeeper/KeepsRestarting", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
-];
+  "zookeeper/ServerPartlyRead": {
+    level: "unknown",
+    consequences: [],
+    find: createProbeFailureRule((snapshot) =>
+      listServersServingClients(snapshot).map((server) => ({
+        member: server.member,
+        readings: [
+          server.measured,
+          server.srvr,
+          server.liveness,
+          ...(needsServerListFromConfigFile(server) ? [] : [server.list]),
+        ],
+      })),
+    ),
+  },
+  "zookeeper/ServerCutOff": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: cutOffChecks,
+    find: createServerRule((server, snapshot) =>
+      hasState(server, "waiting") && !isEnsembleUnavailable(snapshot) ? { of: "srvr" } : null,
+    ),
+  },
+  "zookeeper/ReadOnly": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    checks: cutOffChecks,
+    find: createServerRule((server) => (hasState(server, "read-only") ? {} : null)),
+  },
+  "zookeeper/KeepsRestarting": {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    checks: exitChecks,
+    find: createServerRule((server) => (server.keepsRestarting ? { of: "liveness" } : null)),
+  },
+} satisfies FindingGroup<"zookeeper", EnsembleSnapshot>;
 
 /** Lists the voters that are confirmed stopped or hung on their hosts. */
 function listFailedVoters(snapshot: EnsembleSnapshot): readonly ZookeeperServer[] {

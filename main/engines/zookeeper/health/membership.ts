@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import {
   getConfiguredServerList,
   hasHierarchicalQuorum,
@@ -9,14 +9,17 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { peerAddressOutdatedRule } from "../own-addresses";
+import { peerAddressOutdatedFindings } from "../own-addresses";
 import { hasServerId, unknownServerId } from "../settings";
 import { formatServerListsForComparison, formatServerList } from "../server-lines";
-import { type Rule, clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
+import { clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
 
-export const membershipRules: readonly Rule[] = [
-  {
-    code: "zookeeper/ServerListsDiffer",
+export const membershipFindings = {
+  "zookeeper/ServerListsDiffer": {
+    level: "critical",
+    kind: "data",
+    consequences: ["data-lost eventually"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const reported = snapshot.servers.flatMap((server) =>
         server.list.kind === "value" ? [{ server, list: server.list.value }] : [],
@@ -31,14 +34,24 @@ export const membershipRules: readonly Rule[] = [
   },
   // Reports a server that runs in standalone mode while other servers are serving clients. A lone standalone server is
   // not reported, because that mode is correct for an ensemble that was shrunk to one server.
-  createServerRule("zookeeper/ServesAlone", (server, snapshot) => {
-    const others = listServersServingClients(snapshot).filter((one) => one.member !== server.member);
-    if (!hasState(server, "standalone") || others.length === 0) return null;
-    const hasEnsemble = others.some((one) => !hasState(one, "standalone"));
-    return { facts: { others: joinMemberNames(others), ...(!hasEnsemble && { cause: "all" }) } };
-  }),
-  {
-    code: "zookeeper/ConfigurationChanged",
+  "zookeeper/ServesAlone": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually", "replication-stops now"],
+    explains: ["zookeeper/ServerListsDiffer", "zookeeper/ServerRemoved"],
+    checks: "states-its-cause",
+    find: createServerRule((server, snapshot) => {
+      const others = listServersServingClients(snapshot).filter((one) => one.member !== server.member);
+      if (!hasState(server, "standalone") || others.length === 0) return null;
+      const hasEnsemble = others.some((one) => !hasState(one, "standalone"));
+      return { facts: { others: joinMemberNames(others), ...(!hasEnsemble && { cause: "all" }) } };
+    }),
+  },
+  "zookeeper/ConfigurationChanged": {
+    level: "degraded",
+    consequences: ["replication-stops on-restart"],
+    checks: "states-its-cause",
     // Reports servers whose configuration file lists different members from the running ensemble. The file takes effect
     // at the next start, and two different lists could form two quorums.
     find: (snapshot) =>
@@ -51,9 +64,11 @@ export const membershipRules: readonly Rule[] = [
         return [{ subject: toSubject(server), facts: { member: server.member, running, file }, evidence }];
       }),
   },
-  peerAddressOutdatedRule,
-  {
-    code: "zookeeper/ServerIdTwice",
+  ...peerAddressOutdatedFindings,
+  "zookeeper/ServerIdTwice": {
+    level: "critical",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const duplicates = findDuplicateIdServers(snapshot);
       if (duplicates.length === 0) return [];
@@ -66,8 +81,10 @@ export const membershipRules: readonly Rule[] = [
       ];
     },
   },
-  markAsUnmonitoredMemberRule({
-    code: "zookeeper/ServerUnknownHere",
+  "zookeeper/ServerUnknownHere": {
+    level: "watch",
+    consequences: [],
+    findsUnmonitored: true,
     find: (snapshot: EnsembleSnapshot): readonly DetectedProblem[] => {
       const known = new Set(snapshot.servers.map(({ serverId }) => serverId));
       const unmatched = (snapshot.listed?.servers ?? []).filter(({ id }) => !known.has(id));
@@ -79,9 +96,10 @@ export const membershipRules: readonly Rule[] = [
         evidence: snapshot.servers.map(({ list }) => list.evidence.id),
       }));
     },
-  }),
-  {
-    code: "zookeeper/ServerIdUnknown",
+  },
+  "zookeeper/ServerIdUnknown": {
+    level: "unknown",
+    consequences: [],
     find: (snapshot) =>
       listServersWithUnknownId(snapshot).map((server) => ({
         subject: toSubject(server),
@@ -90,21 +108,27 @@ export const membershipRules: readonly Rule[] = [
         unconfirmedReason: createMessage("zookeeper/id-unread", { node: server.node }),
       })),
   },
-  createServerRule("zookeeper/ServerRemoved", (server, { listed }) => {
-    const isListed = listed?.servers.some(({ id }) => id === server.serverId) ?? true;
-    if (isListed || !hasServerId(server)) return null;
-    // This server is missing from the ensemble's server list, so report it as removed. An observer is exempt if the
-    // list covers only voters (`isComplete` is false).
-    return listed?.isComplete === false && isObserver(server) ? null : { of: "list" };
-  }),
-  {
-    code: "zookeeper/VotesWeighed",
+  "zookeeper/ServerRemoved": {
+    level: "degraded",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
+    find: createServerRule((server, { listed }) => {
+      const isListed = listed?.servers.some(({ id }) => id === server.serverId) ?? true;
+      if (isListed || !hasServerId(server)) return null;
+      // This server is missing from the ensemble's server list, so report it as removed. An observer is exempt if the
+      // list covers only voters (`isComplete` is false).
+      return listed?.isComplete === false && isObserver(server) ? null : { of: "list" };
+    }),
+  },
+  "zookeeper/VotesWeighed": {
+    level: "watch",
+    consequences: [],
     find: (snapshot) =>
       hasHierarchicalQuorum(snapshot)
         ? [{ subject: clusterSubject, facts: {}, evidence: snapshot.servers.map(({ disk }) => disk.evidence.id) }]
         : [],
   },
-];
+} satisfies FindingGroup<"zookeeper", EnsembleSnapshot>;
 
 function listServersWithUnknownId({ servers }: EnsembleSnapshot): readonly ZookeeperServer[] {
   return servers.filter(({ serverId }) => serverId === unknownServerId);

@@ -3,10 +3,12 @@ import type { Message, MessageCode } from "../../../../contract/i18n/message";
 import { mergeSpans } from "../../../../contract/logic/activity";
 import { shorten } from "../../../../contract/logic/parts";
 import type { ActivitySpan } from "../../../../contract/model/activity";
-import type { FeltTime, Finding, NamedMetric } from "../../../../contract/model/health";
+import type { FeltTime, NamedMetric } from "../../../../contract/model/health";
 import { unnamedError, type ServerActivity } from "../../../engines/api/activity";
+import type { CommonFindingGroup } from "../../../engines/api/findings";
 import type { EngineMember } from "../../../engines/api/member";
-import type { DetectedProblem, HealthRule } from "../../../engines/api/rules";
+import type { DetectedProblem, FindingRule } from "../../../engines/api/rules";
+import { checkClientErrors } from "../../../engines/shared/investigate/check-client-errors";
 import { getTimeWithUnfinishedMs } from "./calm";
 import type { ServerHistory } from "./history";
 import type { Refusals } from "./refusals";
@@ -29,11 +31,7 @@ type Description = Pick<DetectedProblem, "facts" | "level" | "traits" | "felt">;
 
 const minRecurringDays = 2;
 
-function createRule(
-  code: Finding["code"],
-  level: "watch" | "degraded",
-  describe: (judged: JudgedServer) => Description | undefined,
-): HealthRule<readonly JudgedServer[]> {
+function createRule(describe: (judged: JudgedServer) => Description | undefined): FindingRule<readonly JudgedServer[]> {
   const find = (judged: JudgedServer): DetectedProblem[] => {
     const description = describe(judged);
     if (description === undefined) return [];
@@ -42,19 +40,64 @@ function createRule(
     const facts = { ...description.facts, member, requests: unit };
     return [{ ...description, subject: { kind: "member", member }, facts, evidence }];
   };
-  return { code, level, find: (servers) => servers.flatMap(find) };
+  return (servers) => servers.flatMap(find);
 }
 
-export const activityRules: readonly HealthRule<readonly JudgedServer[]>[] = [
-  createRule("assess/RequestsFailing", "degraded", describeFailures),
-  createRule("assess/RequestsSlow", "degraded", describeSlowness),
-  createRule("assess/RollbacksRose", "watch", ({ verdict: { doubtful } }) => doubtful && { facts: doubtful }),
-  createRule("assess/LoginsFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedLogins)),
-  createRule("assess/WritesFailing", "watch", ({ verdict }) => describeRefusals(verdict.refusedWrites)),
-  createRule("assess/RequestsRejected", "watch", ({ verdict }) => describeRefusals(verdict.rejected)),
-  createRule("assess/Overloaded", "watch", ({ verdict: { overloaded } }) => overloaded && { facts: overloaded }),
-  createRule("assess/LostUnderLoad", "watch", ({ verdict: { lostUnderLoad: facts } }) => facts && { facts }),
-];
+export const activityFindings = {
+  "assess/RequestsFailing": {
+    level: "degraded",
+    traits: ["measured"],
+    consequences: ["some-clients-refused now"],
+    checks: [checkClientErrors()],
+    find: createRule(describeFailures),
+  },
+  "assess/RequestsSlow": {
+    level: "degraded",
+    traits: ["measured", "slowness"],
+    consequences: ["some-clients-refused now"],
+    checks: [],
+    find: createRule(describeSlowness),
+  },
+  "assess/RollbacksRose": {
+    level: "watch",
+    traits: ["measured"],
+    consequences: [],
+    find: createRule(({ verdict: { doubtful } }) => doubtful && { facts: doubtful }),
+  },
+  "assess/LoginsFailing": {
+    level: "watch",
+    traits: ["measured"],
+    consequences: [],
+    checks: [checkClientErrors()],
+    find: createRule(({ verdict }) => describeRefusals(verdict.refusedLogins)),
+  },
+  "assess/WritesFailing": {
+    level: "watch",
+    traits: ["measured"],
+    consequences: [],
+    checks: [],
+    find: createRule(({ verdict }) => describeRefusals(verdict.refusedWrites)),
+  },
+  "assess/RequestsRejected": {
+    level: "watch",
+    traits: ["measured"],
+    consequences: [],
+    checks: [],
+    find: createRule(({ verdict }) => describeRefusals(verdict.rejected)),
+  },
+  "assess/Overloaded": {
+    level: "watch",
+    traits: ["measured"],
+    consequences: [],
+    find: createRule(({ verdict: { overloaded } }) => overloaded && { facts: overloaded }),
+  },
+  "assess/LostUnderLoad": {
+    level: "watch",
+    consequences: [],
+    checks: "states-its-cause",
+    find: createRule(({ verdict: { lostUnderLoad: facts } }) => facts && { facts }),
+  },
+} satisfies CommonFindingGroup<readonly JudgedServer[]>;
 
 function describeFailures({ server, verdict: { failing }, failingTime }: JudgedServer): Description | undefined {
   if (failing === undefined) return undefined;

@@ -10,7 +10,8 @@ import type {
   MeasuredLimit,
   UnreadLimit,
 } from "../../../../contract/model/limits";
-import type { DetectedProblem, HealthRule } from "../../../engines/api/rules";
+import type { CommonFindingGroup } from "../../../engines/api/findings";
+import type { DetectedProblem } from "../../../engines/api/rules";
 
 const dayMs = 86_400_000;
 const urgentWithinMs = 2 * dayMs;
@@ -121,22 +122,30 @@ function describeUnread({ kind, member, evidence }: UnreadLimit): DetectedProble
   };
 }
 
-export const limitRules: readonly HealthRule<AssessedLimits>[] = [
-  { code: "limit/Reached", level: "degraded", find: ({ tracked }) => tracked.filter(isReached).map(describeReached) },
-  {
-    code: "limit/Near",
+export const limitFindings = {
+  "limit/Reached": {
+    level: "degraded",
+    traits: ["whole-cluster"],
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+    find: ({ tracked }) => tracked.filter(isReached).map(describeReached),
+  },
+  "limit/Near": {
     level: "watch",
+    thresholds: ["limit-use"],
+    consequences: ["some-clients-refused eventually"],
+    checks: "states-its-cause",
     find: ({ tracked, context }) =>
       tracked.filter((one) => !isReached(one)).map((one) => describeApproach(one, context)),
   },
-  {
-    // A failed reading must not turn a reported limit green. Any other is left to readiness.
-    code: "limit/Unread",
+  // A failed reading must not turn a reported limit green. Any other is left to readiness.
+  "limit/Unread": {
     level: "unknown",
+    consequences: [],
     find: ({ unread }) =>
       groupBy(
         unread.filter((one) => one.wasReported),
         ({ kind }) => kind,
       ).map(([one]) => ({ ...describeUnread(one), unconfirmedReason: one.reason })),
   },
-];
+} satisfies CommonFindingGroup<AssessedLimits>;

@@ -3,7 +3,7 @@ import { describeBackupSource, describeLastUsableBackup, findLastSuccess } from 
 import { summarizeBackups } from "../../../../contract/logic/statements/last-backup";
 import type { BackupStatus } from "../../../../contract/model/backups";
 import type { Cluster } from "../../../../contract/model/inventory";
-import { backupRules } from "../../../monitor/assess/backups";
+import { backupFindings } from "../../../monitor/assess/backups";
 import type { ReadinessFacts } from "../facts";
 import {
   createFix,
@@ -56,7 +56,7 @@ function listMeasurements(sources: readonly BackupStatus[]): readonly Message[] 
 }
 
 function listBackupFindings({ assessment }: ReadinessFacts): ReadinessFacts["assessment"]["findings"] {
-  return assessment.findings.filter(({ code }) => backupRules.some((rule) => rule.code === code));
+  return assessment.findings.filter(({ code }) => code in backupFindings);
 }
 
 function hasSoundSource(facts: ReadinessFacts, sources: readonly BackupStatus[]): boolean {

@@ -1,5 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { HealthRule, ConfirmedOrSuspectedProblem } from "../../../engines/api/rules";
+import type { HealthRule } from "../../../engines/api/findings";
+import type { ConfirmedOrSuspectedProblem } from "../../../engines/api/rules";
 
 /**
  * Returns the verdict of a run that has reached its goal. Users read "Verified" as "clients can write", so that word is

@@ -5,7 +5,7 @@ import { runCommand } from "../../../../main/app/cli/command";
 import { loadReference } from "../../../../main/app/cli/explain/entries";
 import { describeTemplate } from "../../../../main/app/cli/explain/template-text";
 import { hostMonitoringEngine } from "../../../../main/engines/registry";
-import { commonFindings } from "../../../../main/engines/shared/findings";
+import { commonFindings } from "../../../../main/monitor/assess/common-findings";
 import { buildFindingsPage, findingsPagePath } from "../../../../tools/docs/findings-page";
 import { listCaseNames, replayCase } from "../../../../tools/record/case";
 import { engines } from "../../../../tools/setup/all-engines";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
-import { cassandraHealthRules } from "../../../../main/engines/cassandra/health";
+import { listRules } from "../../../../main/engines/api/findings";
+import { findings as cassandraFindings } from "../../../../main/engines/cassandra/findings";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/readings/probes";
 import { parseKeyspaces } from "../../../../main/engines/cassandra/readings/parsers";
 import { removeNode } from "../../../../main/engines/cassandra/recovery/remove-node";
@@ -52,7 +53,7 @@ it("rejects a keyspace name that nodetool would read as an option", () => {
 
 it("reports a total outage if every node is down, but not if one is only unreachable", () => {
   const nobodyServes = (members: Members): readonly unknown[] =>
-    cassandraHealthRules
+    listRules(cassandraFindings)
       .filter(({ code }) => code === "cassandra/NobodyServes")
       .flatMap(({ find }) => find(buildCassandraSnapshot(members)))
       .map(({ unconfirmedReason }) => unconfirmedReason?.code);
@@ -85,7 +86,7 @@ it("does not confirm rows as unavailable if nodes across a network partition may
       const failed = { kind: "failed", reason, evidence: one.readings.local.evidence } as const;
       return { ...one, readings: { ...one.readings, local: failed, liveness: failed } };
     });
-    return cassandraHealthRules
+    return listRules(cassandraFindings)
       .filter(({ code }) => code === "cassandra/RowsRefused")
       .flatMap(({ find }) => find(buildCassandraSnapshot(members)))
       .map(({ unconfirmedReason }) => unconfirmedReason?.code);

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { Condition } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import { assessEtcdConsistency, findHashesAtSameRevision } from "../../../../main/engines/etcd/consistency";
-import { etcdHealthRules } from "../../../../main/engines/etcd/health";
 import type { DataDirectorySpace } from "../../../../main/engines/etcd/directory";
+import { findings as etcdFindings } from "../../../../main/engines/etcd/findings";
 import { createEtcdProbes, type EtcdProbes, type KeyValueStoreHash } from "../../../../main/engines/etcd/probes";
 import { clearNoSpaceAlarmRecovery } from "../../../../main/engines/etcd/recovery/clear-no-space";
 import { defragmentMember } from "../../../../main/engines/etcd/recovery/defragment";
@@ -118,7 +119,9 @@ describe("key space hashes", () => {
     buildEtcdSnapshot(changed(recorded("healthy"), "hash", (member) => values[member] ?? null));
   const at = (revision: number, hash: number): KeyValueStoreHash => ({ revision, compactRevision: 0, hash });
   const keysDiffer = (snapshot: EtcdSnapshot): number =>
-    etcdHealthRules.filter(({ code }) => code === "etcd/KeysDiffer").flatMap(({ find }) => find(snapshot)).length;
+    listRules(etcdFindings)
+      .filter(({ code }) => code === "etcd/KeysDiffer")
+      .flatMap(({ find }) => find(snapshot)).length;
   const verdict = (snapshot: EtcdSnapshot): string | undefined =>
     assessEtcdConsistency(snapshot).witnesses.find(({ claim }) => claim === "etcd/claim.keys")?.verdict;
 

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import { etcd } from "../../../../main/engines/etcd";
-import { etcdHealthRules } from "../../../../main/engines/etcd/health";
+import { findings as etcdFindings } from "../../../../main/engines/etcd/findings";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engines/etcd/probes";
 import { checks } from "../../../../main/engines/etcd/recovery/conditions";
 import { etcdSettings } from "../../../../main/engines/etcd/settings";
@@ -30,7 +31,7 @@ function withMessages(count: number, seconds: number): Members {
 }
 
 const slow = (members: Members): readonly string[] =>
-  etcdHealthRules
+  listRules(etcdFindings)
     .find(({ code }) => code === "etcd/PeersSlow")!
     .find(buildEtcdSnapshot(members))
     .map(({ facts }) => String(facts["member"]));

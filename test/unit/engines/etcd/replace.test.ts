@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { Condition } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
@@ -14,7 +15,7 @@ import {
   type DataDirectoryRenamePermission,
   type DataDirectorySpace,
 } from "../../../../main/engines/etcd/directory";
-import { etcdHealthRules } from "../../../../main/engines/etcd/health";
+import { findings as etcdFindings } from "../../../../main/engines/etcd/findings";
 import { createEtcdProbes, type EtcdProbes, type EtcdMemberListEntry } from "../../../../main/engines/etcd/probes";
 import { etcdConditionChecks } from "../../../../main/engines/etcd/recovery/conditions";
 import { replaceMember } from "../../../../main/engines/etcd/recovery/replace";
@@ -102,7 +103,7 @@ function memberOf(name: string): EtcdMember | undefined {
 }
 
 function removedIn(snapshot: EtcdSnapshot): readonly unknown[] {
-  return etcdHealthRules
+  return listRules(etcdFindings)
     .filter(({ code }) => code === "etcd/MemberRemoved")
     .flatMap(({ find }) => find(snapshot).map(({ facts }) => facts.member));
 }
@@ -345,7 +346,7 @@ describe("two dead members that are listed under different addresses than the sa
   const https = (list: readonly EtcdMemberListEntry[]): readonly EtcdMemberListEntry[] =>
     list.map((one) => ({ ...one, peerUrls: one.peerUrls.map((url) => url.replace("http://", "https://")) }));
   const seen = (snapshot: EtcdSnapshot): readonly unknown[] =>
-    etcdHealthRules.flatMap(({ code, find }) =>
+    listRules(etcdFindings).flatMap(({ code, find }) =>
       ["etcd/QuorumLost", "etcd/NoLeader", "etcd/MemberUnknownHere"].includes(code)
         ? find(snapshot).map(({ facts, unconfirmedReason }) => [
             code,

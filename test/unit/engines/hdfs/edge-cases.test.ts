@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import type { Step } from "../../../../main/engines/api/recovery";
-import { hdfsHealthRules } from "../../../../main/engines/hdfs/health";
 import { assessHdfsFailureImpact } from "../../../../main/engines/hdfs/failure-impact";
+import { findings as hdfsFindings } from "../../../../main/engines/hdfs/findings";
 import type { NameNodeStatus } from "../../../../main/engines/hdfs/readings/name-node";
 import { createHdfsProbes, parseFsImagePresence, type HdfsProbes } from "../../../../main/engines/hdfs/readings/probes";
 import { bootstrapStandby } from "../../../../main/engines/hdfs/recovery/bootstrap";
@@ -45,7 +46,7 @@ function withNameNodeStatus(change: (view: NameNodeStatus) => Partial<NameNodeSt
 }
 
 function found(snapshot: HdfsSnapshot): readonly string[] {
-  return hdfsHealthRules.flatMap((rule) =>
+  return listRules(hdfsFindings).flatMap((rule) =>
     rule
       .find(snapshot)
       .map((one) => [rule.code, one.unconfirmedReason?.code].filter((code) => code !== undefined).join(" ")),

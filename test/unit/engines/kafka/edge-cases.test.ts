@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { kafkaHealthRules } from "../../../../main/engines/kafka/health";
+import { findings as kafkaFindings } from "../../../../main/engines/kafka/findings";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
 import { electUncleanLeaders } from "../../../../main/engines/kafka/recovery/elect-unclean";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
@@ -26,7 +27,7 @@ function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> 
 /** Returns the findings, each with the reason if it is unconfirmed. */
 function found(members: Members): readonly (readonly [string, string | undefined, unknown])[] {
   const snapshot = buildKafkaSnapshot(members);
-  return kafkaHealthRules.flatMap((rule) =>
+  return listRules(kafkaFindings).flatMap((rule) =>
     rule
       .find(snapshot)
       .map(

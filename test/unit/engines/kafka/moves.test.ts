@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
 import {
   createConditionEvaluator,
   type Condition,
@@ -6,12 +7,12 @@ import {
 } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
+import { findings as kafkaFindings } from "../../../../main/engines/kafka/findings";
 import type {
   LogDirectory,
   Partition,
   ReplicationThrottleSetting,
 } from "../../../../main/engines/kafka/readings/parsers";
-import { kafkaHealthRules } from "../../../../main/engines/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
 import {
@@ -253,7 +254,9 @@ describe("a leftover replication throttle", () => {
   ];
 
   it("is reported and removed from each broker", () => {
-    const found = kafkaHealthRules.flatMap((rule) => rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]));
+    const found = listRules(kafkaFindings).flatMap((rule) =>
+      rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]),
+    );
     expect(found).toEqual([["kafka/ThrottleLeft", { count: 1, topics: "orders", bytesPerSecond: 5_000_000 }]]);
     const { steps, goal } = removeThrottle.plan(cluster.seen(), "all");
     expect(steps.map(({ node }) => node).toSorted()).toEqual(["k1", "k2"]);

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { consumerGroupRules } from "../../../../main/engines/kafka/health/groups";
+import { listRules } from "../../../../main/engines/api/findings";
+import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
 import { mayBeginLoop, trackRejoins } from "../../../../main/engines/kafka/rejoins";
 
 const states = { S: "Stable", N: "Stable", R: "PreparingRebalance", E: "Empty" };
@@ -38,7 +39,9 @@ function follow(minutes: readonly string[], { readPerMinute = 0, waiting = 3_000
       snapshot = { groups: [group], transactions: [], rejoins };
     }
   }
-  return consumerGroupRules.filter((rule) => rule.find(snapshot).length > 0).map(({ code }) => code);
+  return listRules(consumerGroupFindings)
+    .filter((rule) => rule.find(snapshot).length > 0)
+    .map(({ code }) => code);
 }
 
 it.each([

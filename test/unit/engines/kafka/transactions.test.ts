@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { consumerGroupRules } from "../../../../main/engines/kafka/health/groups";
+import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
 import { abortTransaction } from "../../../../main/engines/kafka/recovery/abort-transaction";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
@@ -66,7 +67,7 @@ function seen(now: OfEach, before: OfEach = now): ReturnType<typeof buildKafkaSn
 const standings = (snapshot: ReturnType<typeof seen>) =>
   snapshot.transactions.map(({ partition, memberState }) => [partition, memberState.kind]);
 const found = (snapshot: ReturnType<typeof seen>) =>
-  consumerGroupRules.flatMap((rule) =>
+  listRules(consumerGroupFindings).flatMap((rule) =>
     rule
       .find(snapshot)
       .filter(({ unconfirmedReason }) => unconfirmedReason === undefined)

@@ -1,7 +1,8 @@
 // Messages that the brokers delete before a consumer group has read them.
 import { describe, expect, it } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
 import { listConsumerGroups } from "../../../../main/engines/kafka/groups";
-import { consumerGroupRules } from "../../../../main/engines/kafka/health/groups";
+import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
 import { listUnreadMessages } from "../../../../main/engines/kafka/unread";
 import { listLossFindings } from "../../../../main/monitor/problems/events/findings";
 import { emptyEventRecord } from "../../../../main/monitor/problems/events/record";
@@ -72,7 +73,9 @@ it("splits the lag of a group without consumers into waiting and deleted", () =>
     transactions: [],
     rejoins: new Map(),
   };
-  const [{ facts }] = consumerGroupRules.find(({ code }) => code === "kafka/GroupLeftAlone").find(snapshot);
+  const [{ facts }] = listRules(consumerGroupFindings)
+    .find(({ code }) => code === "kafka/GroupLeftAlone")
+    .find(snapshot);
   expect(facts).toMatchObject({ waiting: 1_300, deleted: 600, remedy: "kafka/GroupLeftAlone.deleted.remedy" });
 });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
-import { patroniHealthRules } from "../../../../main/engines/postgresql/patroni/health";
+import { listRules } from "../../../../main/engines/api/findings";
+import { findings as patroniFindings } from "../../../../main/engines/postgresql/patroni/findings";
 import { buildPatroniSnapshot } from "../../../../main/engines/postgresql/patroni/snapshot";
 import { failoverAction } from "../../../../main/engines/postgresql/patroni/recovery/failover";
 import { pausePatroniAction } from "../../../../main/engines/postgresql/patroni/recovery/pause";
@@ -40,7 +41,9 @@ function withStore(members: Members, host: (index: number) => string): Members {
 
 function codesOf(members: Members): readonly string[] {
   const snapshot = buildPatroniSnapshot(members);
-  return patroniHealthRules.filter(({ find }) => find(snapshot).length > 0).map(({ code }) => code);
+  return listRules(patroniFindings)
+    .filter(({ find }) => find(snapshot).length > 0)
+    .map(({ code }) => code);
 }
 
 describe("the DCS", () => {

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
+import { findings as patroniFindings } from "../../../../main/engines/postgresql/patroni/findings";
 import type { MemberStatus } from "../../../../main/engines/postgresql/patroni/parsers";
-import { patroniHealthRules } from "../../../../main/engines/postgresql/patroni/health";
 import { createPatroniProbes } from "../../../../main/engines/postgresql/patroni/probes";
 import { failoverAction as failoverDefinition } from "../../../../main/engines/postgresql/patroni/recovery/failover";
 import { fenceOldLeader } from "../../../../main/engines/postgresql/patroni/recovery/fence";
@@ -221,7 +222,7 @@ describe("a Patroni that does not respond", () => {
       "silent",
       "hung",
     ]);
-    const found = patroniHealthRules
+    const found = listRules(patroniFindings)
       .filter(({ find }) => find(buildAfterTwoPolls(0)).length > 0)
       .map(({ code }) => code);
     expect(found).toEqual(["patroni/PrimaryUnguarded", "patroni/PatroniHung"]);
@@ -244,9 +245,11 @@ describe("a PostgreSQL server that did not respond to its own Patroni", () => {
       ),
     );
     expect(now.members.find(({ member }) => member === replica)?.memberState.kind).toBe("silent");
-    expect(patroniHealthRules.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
-      "patroni/MemberNotRead",
-    ]);
+    expect(
+      listRules(patroniFindings)
+        .filter(({ find }) => find(now).length > 0)
+        .map(({ code }) => code),
+    ).toEqual(["patroni/MemberNotRead"]);
     const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.blockers ?? [];
     expect(codes(objections)).toEqual(["patroni/not-read"]);
   });

@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import type { RecoveryAction } from "../../../../main/engines/api/recovery";
+import { findings as postgresqlFindings } from "../../../../main/engines/postgresql/replication/findings";
 import {
   buildLivenessScript,
   parseLiveness,
@@ -23,7 +25,6 @@ import {
 } from "../../../../main/engines/postgresql/replication/recovery/rejoining/rewind";
 import { switchoverAction } from "../../../../main/engines/postgresql/replication/recovery/switchover";
 import { buildDisableFailedPrimaryStep } from "../../../../main/engines/postgresql/replication/recovery/fencing/start-lock";
-import { postgresqlHealthRules } from "../../../../main/engines/postgresql/replication/health";
 import { postgresqlSettings } from "../../../../main/engines/postgresql/replication/settings";
 import {
   buildPostgresClusterSnapshot,
@@ -100,7 +101,7 @@ describe("a fenced server", () => {
 
   it("is reported while it runs, because it would not start again", () => {
     const found = (member: string, locks: PostmasterLiveness["locks"]): unknown =>
-      postgresqlHealthRules
+      listRules(postgresqlFindings)
         .filter(({ code }) => code === "postgresql/ServerWillNotStart")
         .flatMap((rule) => rule.find(buildFencedSnapshot(member, locks)).map(({ facts }) => facts));
     expect([found("p3", []), found("p2", ["own"])]).toEqual([[], []]);

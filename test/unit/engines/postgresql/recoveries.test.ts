@@ -2,11 +2,12 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { Condition } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
+import { findings as postgresqlFindings } from "../../../../main/engines/postgresql/replication/findings";
 import { checkPostgresqlConsistency } from "../../../../main/engines/postgresql/replication/views/consistency";
-import { postgresqlHealthRules } from "../../../../main/engines/postgresql/replication/health";
 import { parseRequiredStandbyCount } from "../../../../main/engines/postgresql/replication/commits";
 import {
   createPostgresqlProbes,
@@ -542,7 +543,9 @@ describe("an inactive replication slot that keeps growing", () => {
     };
   });
   const sightings = (snapshot: PostgresClusterSnapshot): readonly unknown[] =>
-    postgresqlHealthRules.find(({ code }) => code === "postgresql/WalFillsDisk")?.find(snapshot) ?? [];
+    listRules(postgresqlFindings)
+      .find(({ code }) => code === "postgresql/WalFillsDisk")
+      ?.find(snapshot) ?? [];
   const timeLeft = (snapshot: PostgresClusterSnapshot): unknown =>
     checkPostgresqlConsistency(snapshot)
       .tables.find(({ name }) => name === "postgresql/table.slots")
@@ -627,7 +630,7 @@ describe("a lost slot with the name that a standby uses", () => {
   it("has a different remedy on a standby than on a primary", () => {
     const summarize = (name: string): string =>
       (
-        postgresqlHealthRules
+        listRules(postgresqlFindings)
           .find(({ code }) => code === "postgresql/SlotLost")
           ?.find(buildPostgresClusterSnapshot(recorded(name))) ?? []
       )

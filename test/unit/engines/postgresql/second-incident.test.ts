@@ -3,8 +3,9 @@ import { describe, expect, it } from "vitest";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { postgresqlHealthRules } from "../../../../main/engines/postgresql/replication/health";
+import { findings as postgresqlFindings } from "../../../../main/engines/postgresql/replication/findings";
 import {
   createPostgresqlProbes,
   type PostgresqlProbes,
@@ -76,7 +77,7 @@ const listTargets = (recovery: typeof failoverAction, members: Members) =>
     .targets(buildPostgresClusterSnapshot(members))
     .map(({ target, blockers }) => [target, ...listCodes(blockers)].join(" "));
 const detect = (code: string, members: Members) =>
-  postgresqlHealthRules
+  listRules(postgresqlFindings)
     .find((rule) => rule.code === code)!
     .find(buildPostgresClusterSnapshot(members))
     .map(({ facts }) => facts);

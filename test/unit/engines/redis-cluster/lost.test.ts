@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { isShardMasterDown, shardWithoutMasterRule } from "../../../../main/engines/redis/cluster/health/shards";
+import { isShardMasterDown, shardFindings } from "../../../../main/engines/redis/cluster/health/shards";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engines/redis/cluster/probes";
 import { redisClusterSettings } from "../../../../main/engines/redis/cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../../main/engines/redis/cluster/snapshot";
@@ -202,7 +202,9 @@ it("suspects an outage of a shard before the cluster does, only if the peers can
     const gone = { reachability: { state: "unreachable", reason }, memberState: { kind: "unseen", reason }, own: null };
     const master = snapshot.shards[0].master.id;
     const nodes = snapshot.nodes.map((node) => (node.id === master ? { ...node, ...gone } : node));
-    return shardWithoutMasterRule.find({ ...snapshot, nodes } as never).map((one) => one.unconfirmedReason?.code);
+    return shardFindings["redis-cluster/ShardWithoutMaster"]
+      .find({ ...snapshot, nodes } as never)
+      .map((one) => one.unconfirmedReason?.code);
   };
   expect([listReasons("ssh/lost-to-peers"), listReasons("ssh/silent")]).toEqual([["redis-cluster/not-all-seen"], []]);
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { listRules } from "../../../../main/engines/api/findings";
+import { findings as sentinelFindings } from "../../../../main/engines/redis/sentinel/findings";
 import { isSelectableReplica } from "../../../../main/engines/redis/sentinel/safety/selection";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { sentinelHealthRules } from "../../../../main/engines/redis/sentinel/health";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engines/redis/sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engines/redis/sentinel/settings";
 import { buildSentinelSnapshot } from "../../../../main/engines/redis/sentinel/snapshot";
@@ -117,7 +118,7 @@ describe("a replica whose link is down", () => {
   it("has unknown eligibility while no sentinel is reachable", () => {
     const members = killed.map((one) => (isGone(one) || isSentinel(one) ? makeUnreachable(one) : one));
     expect(eligible(members)).toEqual([]);
-    const rule = sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoGoodReplica");
+    const rule = listRules(sentinelFindings).find(({ code }) => code === "redis-sentinel/NoGoodReplica");
     expect(rule?.find(buildSentinelSnapshot(members))).toMatchObject([
       { unconfirmedReason: { code: "redis-sentinel/not-all-seen" } },
     ]);

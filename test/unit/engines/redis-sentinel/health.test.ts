@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import type { ConfirmedOrSuspectedProblem } from "../../../../main/engines/api/rules";
-import { sentinelHealthRules } from "../../../../main/engines/redis/sentinel/health";
+import { findings as sentinelFindings } from "../../../../main/engines/redis/sentinel/findings";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engines/redis/sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engines/redis/sentinel/settings";
 import { buildSentinelSnapshot } from "../../../../main/engines/redis/sentinel/snapshot";
@@ -25,7 +26,7 @@ function withAdvertisedMaster(members: Members, address: string, flags: readonly
 }
 
 function undetermined(members: Members): readonly ConfirmedOrSuspectedProblem[] {
-  const rule = sentinelHealthRules.find(({ code }) => code === "redis-sentinel/MasterUntold");
+  const rule = listRules(sentinelFindings).find(({ code }) => code === "redis-sentinel/MasterUntold");
   return rule?.find(buildSentinelSnapshot(members)) ?? [];
 }
 
@@ -73,7 +74,7 @@ describe("a server that claims to be the master while the sentinels report anoth
 
 describe("sentinels that do not know each other", () => {
   const unknown = (members: Members): readonly ConfirmedOrSuspectedProblem[] =>
-    sentinelHealthRules
+    listRules(sentinelFindings)
       .find(({ code }) => code === "redis-sentinel/SentinelsUnknown")
       ?.find(buildSentinelSnapshot(members)) ?? [];
 
@@ -103,8 +104,9 @@ describe("sentinels that do not know each other", () => {
 
 describe("no master among the servers in the inventory", () => {
   const noMaster = (members: Members): readonly ConfirmedOrSuspectedProblem[] =>
-    sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(buildSentinelSnapshot(members)) ??
-    [];
+    listRules(sentinelFindings)
+      .find(({ code }) => code === "redis-sentinel/NoMaster")
+      ?.find(buildSentinelSnapshot(members)) ?? [];
 
   it("is unconfirmed if the sentinels report a master that is not monitored", () => {
     const sentinels = recorded("healthy").filter(({ readings }) => readings.master?.kind === "value");
@@ -114,7 +116,7 @@ describe("no master among the servers in the inventory", () => {
 });
 
 describe("a member that the sentinels report and that is not monitored", () => {
-  const rule = sentinelHealthRules.find(({ code }) => code === "discover/MemberNotMonitored")!;
+  const rule = listRules(sentinelFindings).find(({ code }) => code === "discover/MemberNotMonitored")!;
 
   it.each([
     ["s1:6379", /\.21:6379$/],

@@ -6,8 +6,9 @@ import { addVerifiedTolerances, enforceSafetyRules } from "../../../../main/engi
 import { listReplacementBlockers, wordEveryRefusalAs } from "../../../../main/engines/shared/safety/leader-replacement";
 import { assessFence, findProvenSuccessor } from "../../../../main/engines/shared/safety/split-brain";
 import { assessElection, listTakeoverObstacles } from "../../../../main/engines/shared/safety/takeover";
-import { createTakeoverRules } from "../../../../main/engines/shared/safety/takeover-findings";
+import { declareTakeoverFindings } from "../../../../main/engines/shared/safety/takeover-findings";
 import { buildGroup, say } from "./builders";
+import { listRules } from "../../../../main/engines/api/findings";
 
 const describeOutage = ({ state = "stopped" }) => ({
   leaders: [],
@@ -92,7 +93,7 @@ it.each([
   [[["missing-data"], []], ["safety/SuccessorLacksData"]],
   [[["excluded", "differs"], []], []],
 ])("candidates with %j give the findings %j", (kinds, expected) => {
-  const found = createTakeoverRules((group) => [group]).filter(
+  const found = listRules(declareTakeoverFindings((group) => [group])).filter(
     (rule) => rule.find(buildGroup("p", ...kinds)).length > 0,
   );
   expect(found.map(({ code }) => code)).toEqual(expected);

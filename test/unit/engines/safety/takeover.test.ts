@@ -10,8 +10,9 @@ import {
   mayMissSuccessor,
   toShortfalls,
 } from "../../../../main/engines/shared/safety/takeover";
-import { createTakeoverRules } from "../../../../main/engines/shared/safety/takeover-findings";
+import { declareTakeoverFindings } from "../../../../main/engines/shared/safety/takeover-findings";
 import { buildGroup, listCodes, say } from "./builders";
+import { listRules } from "../../../../main/engines/api/findings";
 
 function rate(leader, kind) {
   const plan = assessPromotion(buildGroup(leader, [], [kind]), "r1");
@@ -93,7 +94,7 @@ it.each([
 });
 
 const find = (group) =>
-  createTakeoverRules((one) => [one]).flatMap((rule) =>
+  listRules(declareTakeoverFindings((one) => [one])).flatMap((rule) =>
     rule.find(group).map((found) => ({ code: rule.code, ...found })),
   );
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { yarnHealthRules } from "../../../../main/engines/yarn/health";
+import { findings as yarnFindings } from "../../../../main/engines/yarn/findings";
 import { createYarnProbes, type YarnProbes } from "../../../../main/engines/yarn/probes";
 import { decommissionNodeManager, recommissionNodeManager } from "../../../../main/engines/yarn/recovery/decommission";
 import { failover } from "../../../../main/engines/yarn/recovery/failover";
@@ -68,7 +69,7 @@ function stopped(gone: string, members: Members = recorded()): Members {
 }
 
 function found(snapshot: YarnSnapshot): readonly string[] {
-  return yarnHealthRules.flatMap((rule) =>
+  return listRules(yarnFindings).flatMap((rule) =>
     rule.find(snapshot).map(({ subject }) => `${rule.code}${subject.kind === "member" ? ` ${subject.member}` : ""}`),
   );
 }

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { zookeeperHealthRules } from "../../../../main/engines/zookeeper/health";
+import { findings as zookeeperFindings } from "../../../../main/engines/zookeeper/findings";
 import { createZookeeperProbes, type ZookeeperProbes } from "../../../../main/engines/zookeeper/probes";
 import { restartServer } from "../../../../main/engines/zookeeper/recovery/restart";
 import type { EnsembleMembership } from "../../../../main/engines/zookeeper/server-lines";
@@ -38,7 +39,7 @@ it("reports the server whose running server list differs from the majority's, an
     ),
   );
   expect(snapshot.listed?.servers).toHaveLength(3);
-  const found = zookeeperHealthRules.flatMap((rule) =>
+  const found = listRules(zookeeperFindings).flatMap((rule) =>
     rule.find(snapshot).map(({ facts }) => [rule.code, facts["members"]]),
   );
   expect(found).toEqual([["zookeeper/ServerListsDiffer", "z1"]]);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
+import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { findings } from "../../../../main/engines/zookeeper/findings";
-import { zookeeperHealthRules } from "../../../../main/engines/zookeeper/health";
+import { findings, findings as zookeeperFindings } from "../../../../main/engines/zookeeper/findings";
 import {
   createZookeeperProbes,
   type ServerMetrics,
@@ -54,7 +54,7 @@ function seen(
       };
     }),
   );
-  return zookeeperHealthRules
+  return listRules(zookeeperFindings)
     .filter(({ code }) => code.startsWith(prefix))
     .flatMap(({ code, find }) => find(snapshot).map(({ level, facts }) => [code, level, facts.latencyMs]));
 }
@@ -121,7 +121,7 @@ describe("a leader's writes", () => {
       readings: { ...one.readings, mntr: measuring(one.readings.mntr, { ...stalled, ...now }) },
       previous: { ...one.previous, mntr: measuring(one.previous.mntr, { ...stalled, ...before }) },
     }));
-    const rule = zookeeperHealthRules.find(({ code }) => code === "zookeeper/WritesStalled");
+    const rule = listRules(zookeeperFindings).find(({ code }) => code === "zookeeper/WritesStalled");
     return rule.find(buildEnsembleSnapshot(members)).map(({ level }) => level ?? findings[rule.code].level);
   }
 

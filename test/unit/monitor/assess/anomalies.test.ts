@@ -5,13 +5,14 @@ import { listRootCauseFindings } from "../../../../contract/logic/findings";
 import type { NamedMetric } from "../../../../contract/model/health";
 import type { HourlyMetricRange } from "../../../../contract/model/history/metric-history";
 import { formatMessage } from "../../../../contract/i18n/format-message";
+import { listRules } from "../../../../main/engines/api/findings";
 import { assessPoll } from "../../../../main/monitor/assess/assess";
 import { buildProblemsAlone } from "../../../../main/monitor/problems/build";
 import {
   detectAnomalies,
-  anomalyRules,
   type AnomalyHistory,
   type AnomaliesByScope,
+  anomalyFindings,
 } from "../../../../main/monitor/assess/anomalies";
 import { computeBaseline } from "../../../../main/monitor/assess/baseline";
 import {
@@ -170,7 +171,7 @@ function assessed(now: ClusterMetricsWithEvidence, before: AnomalyHistory): Asse
 }
 
 const titles = (found: AnomaliesByScope): readonly string[] =>
-  anomalyRules.flatMap(({ code, find }) =>
+  listRules(anomalyFindings).flatMap(({ code, find }) =>
     find(found).map(({ facts }) => formatMessage(catalogues.en, "en", { code, facts: { ...facts } })),
   );
 

@@ -3,14 +3,14 @@ import { expect, it } from "vitest";
 import type { DailyMetricMean } from "../../../../contract/model/history/metric-history";
 import { describeDiskGrowth } from "../../../../contract/logic/disks";
 import { formatMessage } from "../../../../contract/i18n/format-message";
+import { listRules } from "../../../../main/engines/api/findings";
 import {
   addDiskGrowth,
   listCapacityMetrics,
   forecastCapacity,
-  capacityRules,
+  capacityFindings,
 } from "../../../../main/monitor/assess/capacity-forecast";
 import type { ClusterMetrics } from "../../../../main/monitor/assess/watched-metrics";
-
 import { catalogues } from "../../../../main/catalogue";
 import { etcd } from "../../../../main/engines/etcd";
 import { hostMonitoringEngine } from "../../../../main/engines/registry";
@@ -70,7 +70,7 @@ function listForecasts(shown: ClusterMetrics, isGrowing: (who: string) => boolea
       return isGrowing(who) ? [[series, steady(ratio - (8 * left) / 5, left / 5)] as const] : [];
     }),
   );
-  return capacityRules.flatMap(({ code, find }) =>
+  return listRules(capacityFindings).flatMap(({ code, find }) =>
     find({ shown, days }).map(({ facts }) => [code, formatMessage(catalogues.en, "en", { code, facts: { ...facts } })]),
   );
 }

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { disagreementRules, trackUnexplainedDisagreements } from "../../../../main/monitor/assess/disagreements";
+import { listRules } from "../../../../main/engines/api/findings";
+import { trackUnexplainedDisagreements, disagreementFindings } from "../../../../main/monitor/assess/disagreements";
 import { kafka } from "../../../../main/engines/kafka";
 import { redisSentinelEngine } from "../../../../main/engines/redis/sentinel";
 import { engines } from "../../../../tools/setup/all-engines";
@@ -26,7 +27,7 @@ it("lets views differ for a minute after a change", () => {
   const counts = [5_000, 64_000, 65_000].map((takenAt) => {
     const checks = trackUnexplainedDisagreements(previous.traits!, witnesses, previous, takenAt);
     previous = { ...previous, consistency: { ...previous.consistency, witnesses: checks } };
-    return disagreementRules.flatMap((rule) => rule.find({ checks, takenAt })).length;
+    return listRules(disagreementFindings).flatMap((rule) => rule.find({ checks, takenAt })).length;
   });
   expect(counts).toEqual([0, 0, 1]);
 });
@@ -43,7 +44,7 @@ it("reports a sentinel that has lacked one of the replicas for a minute", () => 
     probe === "master" && member === "s2" ? raw.replace('"num-slaves","2"', '"num-slaves","1"') : raw,
   ).assess();
   const checks = trackUnexplainedDisagreements(seen.traits!, seen.consistency.witnesses, null, 1_000);
-  expect(disagreementRules.flatMap((rule) => rule.find({ checks, takenAt: 61_000 }))).toMatchObject([
+  expect(listRules(disagreementFindings).flatMap((rule) => rule.find({ checks, takenAt: 61_000 }))).toMatchObject([
     { facts: { claim: "redis-sentinel/claim.replicas", members: "s2" } },
   ]);
 });

@@ -3,9 +3,10 @@ import type { Assessment } from "../../../../contract/model/assessment";
 import type { DailyMetricMean } from "../../../../contract/model/history/metric-history";
 import type { HealthLevel } from "../../../../contract/model/health";
 import type { FailureImpact } from "../../../../contract/model/tolerance";
+import { listRules } from "../../../../main/engines/api/findings";
 import { assessPoll } from "../../../../main/monitor/assess/assess";
 import { buildProblemsAlone } from "../../../../main/monitor/problems/build";
-import { lostRedundancyRules } from "../../../../main/monitor/assess/readiness";
+import { lostRedundancyFindings } from "../../../../main/monitor/assess/readiness";
 import { fakeCluster, createFakeEngine } from "../../../support/fake-service";
 
 const ifGone = (...levels: readonly HealthLevel[]): readonly FailureImpact[] =>
@@ -19,7 +20,9 @@ const summarize = (
   before: readonly FailureImpact[],
   days: readonly DailyMetricMean[],
 ): readonly unknown[] =>
-  lostRedundancyRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
+  listRules(lostRedundancyFindings).flatMap(({ find }) =>
+    find({ now, before, days }).map(({ facts }) => facts["members"]),
+  );
 
 it("reports members that have lost their failover candidate since yesterday, after two polls confirm it", () => {
   const [ready, lost] = [ifGone("ok", "ok", "watch"), ifGone("critical", "ok", "critical")];

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import { listUnfilledPlaceholders } from "../../../../contract/i18n/format-message";
-import { findThroughputDrops, throughputRules } from "../../../../main/monitor/assess/throughput-drops";
+import { listRules } from "../../../../main/engines/api/findings";
+import { findThroughputDrops, throughputFindings } from "../../../../main/monitor/assess/throughput-drops";
 import {
   listThroughputMetrics,
   appendMetricSamples,
@@ -84,7 +85,9 @@ describe("a drop in throughput", () => {
       );
       const last = [0, 60, 120, 180, 240].map(withBytesOut).reduce<RecentMetricSamples>(appendMetricSamples, new Map());
       const drops = findThroughputDrops(withBytesOut(300), { usual, last });
-      return throughputRules.flatMap(({ code, find }) => find(drops).map(({ facts }) => [code, facts["figure"]]));
+      return listRules(throughputFindings).flatMap(({ code, find }) =>
+        find(drops).map(({ facts }) => [code, facts["figure"]]),
+      );
     };
     expect(findRuleCodes(2 ** 20)).toEqual([["assess/ByteRateDropped", "kafka/figure.bytesOut"]]);
     expect(findRuleCodes(1_000)).toEqual([]);

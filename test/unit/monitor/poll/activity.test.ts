@@ -6,7 +6,8 @@ import { listUnfilledPlaceholders } from "../../../../contract/i18n/format-messa
 import { getActiveSessions, mergeSpans } from "../../../../contract/logic/activity";
 import { listRepairs } from "../../../../contract/logic/diagnoses";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";
-import { activityRules } from "../../../../main/monitor/assess/activity/findings";
+import { listRules } from "../../../../main/engines/api/findings";
+import { activityFindings } from "../../../../main/monitor/assess/activity/findings";
 import { commonMessages } from "../../../../main/common-messages";
 import { isOfOtherClient, parseLoggedError } from "../../../../main/engines/postgresql/server/activity/logged-errors";
 import { followActivity } from "../../../../main/monitor/activity/follow";
@@ -169,7 +170,7 @@ function simulate(traits = {}) {
     /** Returns the findings after that many seconds. */
     async run(seconds, load = {}) {
       for (let left = seconds; left > 0; left -= 5) await poll(load);
-      const findings = activityRules.flatMap(({ code, level, find }) =>
+      const findings = listRules(activityFindings).flatMap(({ code, level, find }) =>
         find(judged).map((one) => ({ code, level, ...one })),
       );
       for (const { code, facts } of findings)

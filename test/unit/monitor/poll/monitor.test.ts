@@ -73,13 +73,13 @@ function engineThatSees(isLost: () => boolean): AnyEngine {
   return createFakeEngine([]).open((engine) =>
     defineEngine({
       ...engine,
-      findings: { "fake/Lost": { level: "critical", consequences: [] } },
-      health: [
-        {
-          code: "fake/Lost",
+      findings: {
+        "fake/Lost": {
+          level: "critical",
+          consequences: [],
           find: () => (isLost() ? [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }] : []),
         },
-      ],
+      },
     }),
   );
 }

@@ -1,14 +1,20 @@
-import { isOrderly } from "../parsers";
+import type { FindingGroup } from "../../../api/findings";
+import { checkLogs } from "../../../shared/investigate/check-logs";
+import { checkDirectories } from "../../../shared/investigate/check-paths";
+import { describeStandbyFindings } from "../../server/findings";
+import { listStreamingChecks, listSlowLinkChecks } from "../../server/investigate/checks";
+import { checkHolder } from "../../server/investigate/sessions";
+import { ownExitChecks, checkStartAttempts, checkServerPort, checkServerExit, topology } from "../diagnostics";
+import { isOrderly, type MemberStatus } from "../parsers";
 import type { EvidenceId } from "../../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { SuspectedProblem } from "../../../api/rules";
-import type { MemberStatus } from "../parsers";
 import { detectDuplicateAddresses } from "../../../shared/health/duplicate-addresses";
 import { hasReadingFailed } from "../../../shared/health/failed-readings";
 import { isLocalOnlyAddress } from "../../../shared/network/loopback";
 import { isMemberStateUnknown } from "../../../shared/process/member-process";
 import { explainJustStarted } from "../../../shared/process/process-liveness";
-import { createMemberRule, type PatroniHealthRule } from "./rule";
+import { createMemberRule } from "./rule";
 import {
   listRespondingMembers,
   isReplicaBeingCreated,
@@ -22,6 +28,7 @@ import {
   getTimeline,
   type PatroniMember,
   type PatroniMemberState,
+  type PatroniSnapshot,
 } from "../snapshot";
 
 function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): SuspectedProblem {
@@ -56,15 +63,25 @@ function isReplayingWal(
 }
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
-export const memberHealthRules: readonly PatroniHealthRule[] = [
-  createMemberRule("patroni/PatroniStopped", ({ memberState }) =>
-    memberState.kind === "stopped" ? { of: "liveness" } : null,
-  ),
-  createMemberRule("patroni/PatroniHung", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-  ),
-  {
-    code: "patroni/MemberNotRead",
+export const memberFindings = {
+  "patroni/PatroniStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: [],
+    checks: ownExitChecks,
+    find: createMemberRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
+  },
+  "patroni/PatroniHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: [],
+    find: createMemberRule(({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  },
+  "patroni/MemberNotRead": {
+    level: "unknown",
+    consequences: [],
     find: ({ members }) =>
       members.flatMap(({ member, memberState, status, liveness }): readonly SuspectedProblem[] =>
         isMemberStateUnknown(memberState) && "reason" in memberState
@@ -79,30 +96,45 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
           : [],
       ),
   },
-  {
-    code: "patroni/MemberPartlyRead",
+  "patroni/MemberPartlyRead": {
+    level: "unknown",
+    consequences: [],
     find: (snapshot) => listRespondingMembers(snapshot).flatMap(listUnreadValues),
   },
-  createMemberRule("patroni/ServerNotRunning", (member) =>
-    member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
-      ? {
-          facts: {
-            state: member.memberState.status.state,
-            hasError: isOrderly(member.memberState.status) ? "no" : "yes",
-          },
-          traits: [isOrderly(member.memberState.status) ? "in-transition" : "server-error"],
-        }
-      : null,
-  ),
-  createMemberRule("patroni/AdvertisesLoopback", ({ listed, node }, { members }) => {
-    const apiHost = /^https?:\/\/(.*):\d+\//.exec(listed?.apiUrl ?? "")?.[1] ?? "";
-    const address = [listed?.host ?? "", apiHost].find(isLocalOnlyAddress);
-    return address !== undefined && members.some((other) => other.node !== node)
-      ? { facts: { address }, of: "cluster" }
-      : null;
-  }),
-  {
-    code: "patroni/MembersShareAddress",
+  "patroni/ServerNotRunning": {
+    level: "degraded",
+    kind: "start-failure",
+    traits: ["handover", "run-effect"],
+    consequences: ["replication-stops now"],
+    checks: [checkDirectories(), checkStartAttempts, checkServerPort, checkServerExit],
+    find: createMemberRule((member) =>
+      member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
+        ? {
+            facts: {
+              state: member.memberState.status.state,
+              hasError: isOrderly(member.memberState.status) ? "no" : "yes",
+            },
+            traits: [isOrderly(member.memberState.status) ? "in-transition" : "server-error"],
+          }
+        : null,
+    ),
+  },
+  "patroni/AdvertisesLoopback": {
+    level: "degraded",
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
+    find: createMemberRule(({ listed, node }, { members }) => {
+      const apiHost = /^https?:\/\/(.*):\d+\//.exec(listed?.apiUrl ?? "")?.[1] ?? "";
+      const address = [listed?.host ?? "", apiHost].find(isLocalOnlyAddress);
+      return address !== undefined && members.some((other) => other.node !== node)
+        ? { facts: { address }, of: "cluster" }
+        : null;
+    }),
+  },
+  "patroni/MembersShareAddress": {
+    level: "degraded",
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
     find: ({ members }) =>
       detectDuplicateAddresses(
         // Members with the same name share one entry in the DCS, which says nothing about their addresses.
@@ -113,52 +145,96 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
         ),
       ),
   },
-  createMemberRule("patroni/ReplicaBeingCreated", (member) => (isReplicaBeingCreated(member) ? {} : null)),
-  createMemberRule("patroni/TimelineBehind", (member, snapshot) => {
-    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-    const [own, expectedTimeline] = [
-      member.listed?.timeline ?? getTimeline(member),
-      leader === null ? null : getTimeline(leader),
-    ];
-    if (
-      leader === null ||
-      member.memberState.kind !== "replica" ||
-      own === null ||
-      expectedTimeline === null ||
-      own === expectedTimeline ||
-      connectsAfterDelay(snapshot, member)
-    )
-      return null;
-    const { state } = member.memberState.status;
-    return {
-      facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
-      of: "cluster",
-    };
-  }),
-  createMemberRule("patroni/NotStreaming", (member, snapshot) => {
-    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-    const isFaulty = isCutOff(snapshot, member) && !connectsAfterDelay(snapshot, member);
-    return leader !== null && isFaulty ? { facts: { leader: leader.member } } : null;
-  }),
-  createMemberRule("patroni/DelayedStandbyWaits", (member, snapshot) =>
-    connectsAfterDelay(snapshot, member) ? {} : null,
-  ),
-  createMemberRule("patroni/ReplicaLagging", (member, snapshot) => {
-    const bytes = getLagBytes(snapshot, member);
-    const allowedBytes = snapshot.settings?.allowedLagBytes;
-    if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
-    return { facts: { lagBytes: bytes, allowedBytes }, level: "watch", measured: { "wal-lag": bytes } };
-  }),
-  createMemberRule("patroni/ReplayPaused", ({ memberState }) =>
-    isReplayingWal(memberState) && memberState.status.isReplayPaused
-      ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
-      : null,
-  ),
-  createMemberRule("patroni/ReplayBehind", (member, { settings }) => {
-    const { memberState } = member;
-    const bytes =
-      isReplayingWal(memberState) && isDelayed(member) !== true ? getReplayLagBytes(memberState.status) : null;
-    if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
-    return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
-  }),
-];
+  "patroni/ReplicaBeingCreated": {
+    level: "watch",
+    consequences: [],
+    checks: [checkLogs({ failure: /pg_basebackup: (?:error|could not)/ })],
+    find: createMemberRule((member) => (isReplicaBeingCreated(member) ? {} : null)),
+  },
+  "patroni/TimelineBehind": {
+    level: "degraded",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: ["patroni/NotStreaming", "patroni/ReplicaLagging"],
+    checks: listStreamingChecks(topology),
+    find: createMemberRule((member, snapshot) => {
+      const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+      const [own, expectedTimeline] = [
+        member.listed?.timeline ?? getTimeline(member),
+        leader === null ? null : getTimeline(leader),
+      ];
+      if (
+        leader === null ||
+        member.memberState.kind !== "replica" ||
+        own === null ||
+        expectedTimeline === null ||
+        own === expectedTimeline ||
+        connectsAfterDelay(snapshot, member)
+      )
+        return null;
+      const { state } = member.memberState.status;
+      return {
+        facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
+        of: "cluster",
+      };
+    }),
+  },
+  "patroni/NotStreaming": {
+    level: "degraded",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: ["patroni/ReplicaLagging"],
+    checks: listStreamingChecks(topology),
+    find: createMemberRule((member, snapshot) => {
+      const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+      const isFaulty = isCutOff(snapshot, member) && !connectsAfterDelay(snapshot, member);
+      return leader !== null && isFaulty ? { facts: { leader: leader.member } } : null;
+    }),
+  },
+  "patroni/DelayedStandbyWaits": {
+    level: "watch",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: ["patroni/ReplicaLagging"],
+    find: createMemberRule((member, snapshot) => (connectsAfterDelay(snapshot, member) ? {} : null)),
+  },
+  "patroni/ReplicaLagging": {
+    level: "watch",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    thresholds: ["wal-lag"],
+    consequences: ["data-lost on-failure"],
+    checks: listSlowLinkChecks(topology),
+    find: createMemberRule((member, snapshot) => {
+      const bytes = getLagBytes(snapshot, member);
+      const allowedBytes = snapshot.settings?.allowedLagBytes;
+      if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
+      return { facts: { lagBytes: bytes, allowedBytes }, level: "watch", measured: { "wal-lag": bytes } };
+    }),
+  },
+  "patroni/ReplayPaused": {
+    ...describeStandbyFindings(topology).ReplayPaused,
+    find: createMemberRule(({ memberState }) =>
+      isReplayingWal(memberState) && memberState.status.isReplayPaused
+        ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
+        : null,
+    ),
+  },
+  "patroni/ReplayBehind": {
+    level: "watch",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    thresholds: ["wal-lag"],
+    consequences: [],
+    checks: [checkHolder(topology, "replay-conflict")],
+    find: createMemberRule((member, { settings }) => {
+      const { memberState } = member;
+      const bytes =
+        isReplayingWal(memberState) && isDelayed(member) !== true ? getReplayLagBytes(memberState.status) : null;
+      if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
+      return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
+    }),
+  },
+} satisfies FindingGroup<"patroni", PatroniSnapshot>;

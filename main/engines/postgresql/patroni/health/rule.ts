@@ -1,10 +1,5 @@
-import type { FindingCode, AffectedResource } from "../../../../../contract/model/health";
-import type {
-  DetectedProblem,
-  SuspectedProblemCode,
-  ConfirmedOrSuspectedProblem,
-  FindingRule,
-} from "../../../api/rules";
+import type { AffectedResource } from "../../../../../contract/model/health";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../../api/rules";
 import { createMemberHealthRuleFactory } from "../../../shared/health/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 
@@ -43,10 +38,9 @@ function toClusterDetector<D extends ConfirmedOrSuspectedProblem>(
 
 /** Creates a health rule that is evaluated once for the cluster. */
 export function createClusterRule(
-  code: FindingCode,
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<DetectedProblem> | null,
 ): PatroniHealthRule {
-  return { code, find: toClusterDetector<DetectedProblem>(detect) };
+  return toClusterDetector<DetectedProblem>(detect);
 }
 
 /**
@@ -54,8 +48,7 @@ export function createClusterRule(
  * proven.
  */
 export function createSuspectedProblemRule(
-  code: SuspectedProblemCode,
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<ConfirmedOrSuspectedProblem> | null,
-): PatroniHealthRule {
-  return { code, find: toClusterDetector<ConfirmedOrSuspectedProblem>(detect) };
+): FindingRule<PatroniSnapshot, ConfirmedOrSuspectedProblem> {
+  return toClusterDetector<ConfirmedOrSuspectedProblem>(detect);
 }

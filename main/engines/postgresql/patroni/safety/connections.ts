@@ -6,7 +6,7 @@ import { buildHostOrContainerCommand, hasOwnNetwork } from "../../../shared/cont
 import { parseServiceControl } from "../../../shared/control/service-control";
 import { buildTlsCall, heedStaleLogin, requireSenders } from "../../server/connections";
 import { describeStaleLogin } from "../../server/stale-logins";
-import { toPostgresqlServers } from "../health/servers";
+import { toPostgresqlServers } from "../postgresql-servers";
 import {
   findMember,
   findSoleLeader,

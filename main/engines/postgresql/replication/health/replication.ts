@@ -1,7 +1,15 @@
 import { createMessage } from "../../../../../contract/i18n/message";
-import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../../api/rules";
+import type { FindingGroup } from "../../../api/findings";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem } from "../../../api/rules";
+import { checkDirectories } from "../../../shared/investigate/check-paths";
+import { describeStandbyFindings } from "../../server/findings";
+import { listSlowLinkChecks, selectStandbys } from "../../server/investigate/checks";
+import { checkHolder } from "../../server/investigate/sessions";
+import { checkUpstreamLink } from "../../server/investigate/streaming";
 import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
+import { streamingChecks, topology } from "../diagnostics";
 import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
+import { checkSynchronousStandbys } from "../investigate-commits";
 import {
   isLogShippingStandby,
   isDelayedStandby,
@@ -19,9 +27,14 @@ import {
 import { toAffectedMember } from "./subjects";
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
-export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
-  {
-    code: "postgresql/StandbyNotStreaming",
+export const replicationFindings = {
+  "postgresql/StandbyNotStreaming": {
+    level: "degraded",
+    kind: "data",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
+    explains: ["postgresql/ReplicaLagging"],
+    checks: streamingChecks,
     find: (snapshot) =>
       listStandbys(snapshot)
         .filter(
@@ -41,8 +54,10 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
           }),
         })),
   },
-  {
-    code: "postgresql/DelayedStandbyWaits",
+  "postgresql/DelayedStandbyWaits": {
+    level: "watch",
+    traits: ["run-effect"],
+    consequences: ["replication-stops now"],
     find: (snapshot) =>
       listStandbys(snapshot)
         .filter((server) => connectsAfterDelay(snapshot, server))
@@ -52,8 +67,11 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
           evidence: [server.replay.evidence.id, server.state.evidence.id],
         })),
   },
-  {
-    code: "postgresql/FollowsAnother",
+  "postgresql/FollowsAnother": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    checks: "states-its-cause",
     find: (snapshot) =>
       listStandbysOfClonedPrimary(snapshot).map((server) => {
         const { state } = server;
@@ -66,8 +84,12 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
         };
       }),
   },
-  {
-    code: "postgresql/TimelineDiffers",
+  "postgresql/TimelineDiffers": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    explains: ["postgresql/StandbyNotStreaming"],
+    checks: streamingChecks,
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
@@ -90,8 +112,13 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
       });
     },
   },
-  {
-    code: "postgresql/ReplicaLagging",
+  "postgresql/ReplicaLagging": {
+    level: "watch",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    thresholds: ["wal-lag"],
+    consequences: ["data-lost on-failure"],
+    checks: listSlowLinkChecks(topology),
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary?.memberState.state.writeBytes == null) return [];
@@ -111,8 +138,8 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
       });
     },
   },
-  {
-    code: "postgresql/ReplayPaused",
+  "postgresql/ReplayPaused": {
+    ...describeStandbyFindings(topology).ReplayPaused,
     find: (snapshot) =>
       listStandbys(snapshot)
         .filter(isReplayPaused)
@@ -122,8 +149,13 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
           evidence: [server.replay.evidence.id, server.state.evidence.id],
         })),
   },
-  {
-    code: "postgresql/ReplayBehind",
+  "postgresql/ReplayBehind": {
+    level: "watch",
+    kind: "data",
+    traits: ["backup-effect", "run-effect"],
+    thresholds: ["replay-lag", "wal-lag"],
+    consequences: [],
+    checks: [checkHolder(topology, "replay-conflict")],
     find: (snapshot) =>
       listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const bytes = getReplayLagBytes(server);
@@ -140,8 +172,11 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
         ];
       }),
   },
-  {
-    code: "postgresql/CommitsHang",
+  "postgresql/CommitsHang": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    checks: [checkUpstreamLink(topology, selectStandbys), checkDirectories(selectStandbys)],
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const { member, hungCommits } = server;
@@ -150,8 +185,12 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
         return [{ subject: toAffectedMember(server), facts: params, evidence: [server.state.evidence.id] }];
       }),
   },
-  {
-    code: "postgresql/SynchronousStandbyMissing",
+  "postgresql/SynchronousStandbyMissing": {
+    level: "critical",
+    kind: "data",
+    traits: ["interruption", "whole-cluster"],
+    consequences: ["clients-refused now"],
+    checks: [checkSynchronousStandbys],
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly ConfirmedOrSuspectedProblem[] => {
         const syncRequirement = getSyncStandbyCommitRequirement(server.memberState.state);
@@ -171,7 +210,7 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
         return has >= needs ? [] : [{ ...detection, facts: { ...params, has, waiting: activity.commitWaitCount } }];
       }),
   },
-];
+} satisfies FindingGroup<"postgresql", PostgresClusterSnapshot>;
 
 /**
  * Returns true if fewer synchronous standbys are streaming from the primary than `synchronous_standby_names` requires.

@@ -1,11 +1,13 @@
 import type { EvidenceId } from "../../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../../contract/i18n/message";
-import type { SuspectedProblem, FindingRule } from "../../../api/rules";
+import type { FindingGroup } from "../../../api/findings";
+import type { SuspectedProblem } from "../../../api/rules";
 import type { Reading } from "../../../../remote/probe/probe";
 import { hasReadingFailed } from "../../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../../shared/process/member-process";
+import { isExhausted } from "../../server/health/common";
+import { exitChecks } from "../diagnostics";
 import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
-import { isExhausted } from "../../server/health";
 import {
   isExhaustedPrimary,
   isPrimaryStartingOrStopping,
@@ -23,9 +25,13 @@ const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>
   servers.map((server) => server.member).join(", ");
 
 /** Health rules for the state of each server and for the number of primaries. */
-export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
-  {
-    code: "postgresql/NoPrimary",
+export const serverStateFindings = {
+  "postgresql/NoPrimary": {
+    level: "critical",
+    traits: ["interruption"],
+    consequences: ["clients-refused now"],
+    explains: ["postgresql/ServerStopped", "postgresql/ServerHung", "postgresql/StandbyNotStreaming"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isExhaustedPrimary)) return [];
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
@@ -48,8 +54,13 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
       return [{ subject: wholeClusterResource, facts: params, evidence, unconfirmedReason }];
     },
   },
-  {
-    code: "postgresql/TwoPrimaries",
+  "postgresql/TwoPrimaries": {
+    level: "critical",
+    kind: "data",
+    traits: ["split-brain"],
+    consequences: ["data-lost eventually"],
+    explains: ["postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const primaries = listPrimaries(snapshot);
       if (primaries.length < 2) return [];
@@ -62,8 +73,12 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
       ];
     },
   },
-  {
-    code: "postgresql/SystemIdentifierDiffers",
+  "postgresql/SystemIdentifierDiffers": {
+    level: "critical",
+    kind: "data",
+    consequences: ["replication-stops now"],
+    explains: ["postgresql/StandbyNotStreaming"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const mismatchedServers = findSystemIdMismatches(snapshot);
       if (mismatchedServers?.length === 0) return [];
@@ -84,8 +99,11 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
       ];
     },
   },
-  {
-    code: "postgresql/ServerStopped",
+  "postgresql/ServerStopped": {
+    level: "degraded",
+    kind: "stopped",
+    consequences: ["replication-stops now"],
+    checks: exitChecks,
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "stopped"
         ? [
@@ -98,8 +116,10 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
         : [],
     ),
   },
-  {
-    code: "postgresql/ServerHung",
+  "postgresql/ServerHung": {
+    level: "degraded",
+    kind: "unresponsive",
+    consequences: ["replication-stops now"],
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "hung"
         ? [
@@ -112,8 +132,10 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
         : [],
     ),
   },
-  {
-    code: "postgresql/ServerWillNotStart",
+  "postgresql/ServerWillNotStart": {
+    level: "degraded",
+    consequences: ["start-fails on-restart"],
+    checks: "states-its-cause",
     find: applyCheckToEveryServer((server) => {
       const { liveness, memberConfig, node } = server;
       const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
@@ -122,8 +144,11 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
       return [{ subject: toAffectedMember(server), facts: params, evidence: [liveness.evidence.id] }];
     }),
   },
-  {
-    code: "postgresql/KeepsRestarting",
+  "postgresql/KeepsRestarting": {
+    level: "degraded",
+    kind: "start-failure",
+    consequences: ["start-fails now"],
+    checks: exitChecks,
     find: applyCheckToEveryServer((server) =>
       server.keepsRestarting
         ? [
@@ -136,8 +161,9 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
         : [],
     ),
   },
-  {
-    code: "postgresql/ServerNotRead",
+  "postgresql/ServerNotRead": {
+    level: "unknown",
+    consequences: [],
     find: applyCheckToEveryServer((server) =>
       isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isExhausted(server.state)
         ? [
@@ -151,8 +177,9 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
         : [],
     ),
   },
-  {
-    code: "postgresql/ServerPartlyRead",
+  "postgresql/ServerPartlyRead": {
+    level: "unknown",
+    consequences: [],
     // Reports the data that could not be read from a responding server, so that the server is not wrongly shown as
     // healthy. For example, a replication slot that could not be read may be filling the disk.
     find: applyCheckToEveryServer((server) =>
@@ -174,7 +201,7 @@ export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapsho
           ],
     ),
   },
-];
+} satisfies FindingGroup<"postgresql", PostgresClusterSnapshot>;
 
 /** Lists the readings without which a responding server cannot be called healthy. */
 function listExpectedReadings(server: PostgresServerSnapshot): readonly Reading<unknown>[] {

@@ -1,12 +1,15 @@
-import type { DetectedProblem, FindingRule } from "../../../api/rules";
+import type { FindingGroup } from "../../../api/findings";
+import type { DetectedProblem } from "../../../api/rules";
+import { describeStandbyFindings } from "../../server/findings";
+import { topology } from "../diagnostics";
 import { findStandbySilence } from "../silent-standby";
 import { findSolePrimary, listStandbys, findUpstreamServer, type PostgresClusterSnapshot } from "../snapshot";
 import { toAffectedMember } from "./subjects";
 
 /** Detects a broken replication link while both servers respond and the connection still shows as streaming. */
-export const stalledReplicationRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
-  {
-    code: "postgresql/StandbySilent",
+export const stalledReplicationFindings = {
+  "postgresql/StandbySilent": {
+    ...describeStandbyFindings(topology).StandbySilent,
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
@@ -25,4 +28,4 @@ export const stalledReplicationRules: readonly FindingRule<PostgresClusterSnapsh
       });
     },
   },
-];
+} satisfies FindingGroup<"postgresql", PostgresClusterSnapshot>;

@@ -1,7 +1,7 @@
 import type { AffectedResource } from "../../../../../contract/model/health";
 import type { ConfirmedOrSuspectedProblem } from "../../../api/rules";
 import { memoizeByObject } from "../../../shared/memoize";
-import type { PostgresqlServer } from "../../server/health";
+import type { PostgresqlServer } from "../../server/health/common";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };

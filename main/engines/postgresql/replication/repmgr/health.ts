@@ -1,11 +1,14 @@
-import type { FindingRule } from "../../../api/rules";
+import type { FindingGroup } from "../../../api/findings";
 import { toAffectedMember, wholeClusterResource } from "../health/subjects";
 import { findSolePrimary, type PostgresClusterSnapshot } from "../snapshot";
 import { findRepmgrCluster, isDaemonRunning, isDaemonWanted, listActualRegistrations, listWrongNodes } from "./records";
 
-export const repmgrRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
-  {
-    code: "postgresql/RepmgrRecordsWrong",
+export const repmgrFindings = {
+  "postgresql/RepmgrRecordsWrong": {
+    level: "degraded",
+    traits: ["run-effect"],
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const cluster = findRepmgrCluster(snapshot);
       // Only the primary's copy is current, and without a primary there is nothing to register.
@@ -16,8 +19,12 @@ export const repmgrRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
       return [{ subject: wholeClusterResource, facts: { members }, evidence: [cluster.source.repmgr.evidence.id] }];
     },
   },
-  {
-    code: "postgresql/RepmgrdNotRunning",
+  "postgresql/RepmgrdNotRunning": {
+    level: "degraded",
+    kind: "other",
+    traits: ["run-effect"],
+    consequences: ["replication-stops on-leader-change"],
+    checks: "states-its-cause",
     find: (snapshot) => {
       const cluster = findRepmgrCluster(snapshot);
       return (cluster?.nodes ?? []).flatMap((node) => {
@@ -34,4 +41,4 @@ export const repmgrRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
       });
     },
   },
-];
+} satisfies FindingGroup<"postgresql", PostgresClusterSnapshot>;

@@ -1,11 +1,12 @@
 import { createMessage } from "../../../../../contract/i18n/message";
+import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { isLostToPeers } from "../../../shared/network/peer-links";
 import { listServerProbeResultIds, isServerDown, isServerStateUnknown } from "../../server/server";
+import { busChecks } from "../diagnostics";
 import {
   listSlotOwningMasters,
   getNodeName,
-  getNodeNameById,
   findNodeById,
   getNodeTimeoutMs,
   findUnassignedSlots,
@@ -15,34 +16,7 @@ import {
   hasLostAddress,
 } from "../snapshot";
 import { countSlots, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry } from "../topology";
-import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseIds, reportsClusterDown } from "./views";
-
-/**
- * Reports a shard whose master is down, according to the cluster or to its host, and has not been replaced. If the
- * master's host is only known to be off the network, the finding is unconfirmed until the cluster flags the master.
- */
-export const shardWithoutMasterRule: RedisClusterRule = {
-  code: "redis-cluster/ShardWithoutMaster",
-  find: (snapshot) =>
-    snapshot.shards
-      .filter((shard) => isShardMasterDown(snapshot, shard) || isMasterHostLost(snapshot, shard))
-      .map(({ master, replicas }) => ({
-        subject: { kind: "object", object: formatSlotRanges(master.ranges), member: getNodeName(snapshot, master) },
-        facts: {
-          member: getNodeName(snapshot, master),
-          slots: formatSlotRanges(master.ranges),
-          count: countSlots(master.ranges),
-          replicas: replicas
-            .filter((one) => isReachable(snapshot, one))
-            .map((one) => getNodeName(snapshot, one))
-            .join(", "),
-        },
-        evidence: listShardResponseIds(snapshot, master),
-        ...(!isShardMasterDown(snapshot, { master, replicas }) && {
-          unconfirmedReason: createMessage("redis-cluster/not-all-seen", { members: getNodeName(snapshot, master) }),
-        }),
-      })),
-};
+import { wholeClusterResource, listClusterStateResponseIds, reportsClusterDown } from "./views";
 
 function isMasterHostLost(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = findNodeById(snapshot, master.id);
@@ -58,60 +32,6 @@ function hasRejoined(node: ClusterNode): boolean {
     known.every(({ failure }) => failure !== "agreed")
   );
 }
-
-/**
- * Reports a master that is reachable again but still flagged as failed, after a hang or partition longer than
- * `cluster-node-timeout`. The other nodes clear the flag twice that timeout after the master returns.
- */
-export const masterRecoveringRule: RedisClusterRule = {
-  code: "redis-cluster/MasterBack",
-  find: (snapshot) =>
-    snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
-      const node = findNodeById(snapshot, master.id);
-      if (
-        node === null ||
-        master.failure !== "agreed" ||
-        hasLostAddress(master) ||
-        !hasRejoined(node) ||
-        !hasUnreassignedSlots(snapshot, master)
-      )
-        return [];
-      const slots = formatSlotRanges(master.ranges);
-      return [
-        {
-          subject: { kind: "object", object: slots, member: node.member },
-          facts: { member: node.member, slots, waitMs: 2 * getNodeTimeoutMs(snapshot) },
-          evidence: [...listShardResponseIds(snapshot, master), ...listClusterStateResponseIds(node)],
-        },
-      ];
-    }),
-};
-
-/**
- * Reports a shard whose master responds to Evenkeel but does not serve its slots, and has not been replaced. Such a
- * master is flagged as failed by the cluster or reports `cluster_state:fail`. If no node at all is serving, the
- * ClusterDown rule reports the outage instead.
- */
-export const shardUnavailableHealthRule: RedisClusterRule = {
-  code: "redis-cluster/ShardNotServed",
-  find: (snapshot) =>
-    snapshot.leading?.state.isOk !== true
-      ? []
-      : snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
-          const node = findNodeById(snapshot, master.id);
-          if (node?.memberState.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
-          if (master.failure === "agreed" && !hasLostAddress(master) && hasRejoined(node)) return [];
-          if (master.failure !== "agreed" && !reportsClusterDown(node)) return [];
-          const slots = formatSlotRanges(master.ranges);
-          return [
-            {
-              subject: { kind: "object", object: slots, member: node.member },
-              facts: { member: node.member, slots, count: countSlots(master.ranges) },
-              evidence: [...listShardResponseIds(snapshot, master), ...listClusterStateResponseIds(node)],
-            },
-          ];
-        }),
-};
 
 export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = findNodeById(snapshot, master.id);
@@ -159,34 +79,114 @@ export function listShardResponseIds(snapshot: ClusterSnapshot, { id }: ClusterN
   ];
 }
 
-export const slotsUnassignedRule: RedisClusterRule = {
-  code: "redis-cluster/SlotsUnowned",
-  find: (snapshot) => {
-    const ranges = findUnassignedSlots(snapshot);
-    if (snapshot.leading === null || ranges.length === 0) return [];
-    return [
-      {
-        subject: wholeClusterResource,
-        facts: { slots: formatSlotRanges(ranges), count: countSlots(ranges) },
-        evidence: snapshot.nodes.flatMap(listClusterStateResponseIds),
-      },
-    ];
+export const shardFindings = {
+  // Reports a shard whose master is down, according to the cluster or to its host, and has not been replaced. If the
+  // master's host is only known to be off the network, the finding is unconfirmed until the cluster flags the master.
+  "redis-cluster/ShardWithoutMaster": {
+    level: "critical",
+    kind: "data",
+    traits: ["interruption"],
+    consequences: ["some-clients-refused now"],
+    explains: [
+      "redis-cluster/NodeStopped",
+      "redis-cluster/NodeHung",
+      "redis-cluster/ReplicaLinkDown",
+      "redis-cluster/PeerFailed",
+      "redis-cluster/PeerSuspected",
+    ],
+    checks: "states-its-cause",
+    find: (snapshot) =>
+      snapshot.shards
+        .filter((shard) => isShardMasterDown(snapshot, shard) || isMasterHostLost(snapshot, shard))
+        .map(({ master, replicas }) => ({
+          subject: { kind: "object", object: formatSlotRanges(master.ranges), member: getNodeName(snapshot, master) },
+          facts: {
+            member: getNodeName(snapshot, master),
+            slots: formatSlotRanges(master.ranges),
+            count: countSlots(master.ranges),
+            replicas: replicas
+              .filter((one) => isReachable(snapshot, one))
+              .map((one) => getNodeName(snapshot, one))
+              .join(", "),
+          },
+          evidence: listShardResponseIds(snapshot, master),
+          ...(!isShardMasterDown(snapshot, { master, replicas }) && {
+            unconfirmedReason: createMessage("redis-cluster/not-all-seen", { members: getNodeName(snapshot, master) }),
+          }),
+        })),
   },
-};
-
-export const unfinishedSlotMigrationRule: RedisClusterRule = {
-  code: "redis-cluster/SlotOpen",
-  find: ({ nodes, ...rest }) =>
-    nodes.flatMap((node) =>
-      (node.own?.openSlots ?? []).map(({ slot, direction, peerId }): DetectedProblem => ({
-        subject: { kind: "object", object: String(slot), member: node.member },
-        facts: {
-          member: node.member,
-          slot,
-          direction: `redis-cluster/${direction}`,
-          peer: getNodeNameById({ nodes, ...rest }, peerId),
+  // Reports a master that is reachable again but still flagged as failed, after a hang or partition longer than
+  // `cluster-node-timeout`. The other nodes clear the flag twice that timeout after the master returns.
+  "redis-cluster/MasterBack": {
+    level: "critical",
+    consequences: ["some-clients-refused now"],
+    explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
+    checks: "states-its-cause",
+    find: (snapshot) =>
+      snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
+        const node = findNodeById(snapshot, master.id);
+        if (
+          node === null ||
+          master.failure !== "agreed" ||
+          hasLostAddress(master) ||
+          !hasRejoined(node) ||
+          !hasUnreassignedSlots(snapshot, master)
+        )
+          return [];
+        const slots = formatSlotRanges(master.ranges);
+        return [
+          {
+            subject: { kind: "object", object: slots, member: node.member },
+            facts: { member: node.member, slots, waitMs: 2 * getNodeTimeoutMs(snapshot) },
+            evidence: [...listShardResponseIds(snapshot, master), ...listClusterStateResponseIds(node)],
+          },
+        ];
+      }),
+  },
+  // Reports a shard whose master responds to Evenkeel but does not serve its slots, and has not been replaced. Such a
+  // master is flagged as failed by the cluster or reports `cluster_state:fail`. If no node at all is serving, the
+  // ClusterDown rule reports the outage instead.
+  "redis-cluster/ShardNotServed": {
+    level: "critical",
+    kind: "data",
+    traits: ["interruption"],
+    consequences: ["some-clients-refused now"],
+    explains: ["redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
+    checks: busChecks,
+    find: (snapshot) =>
+      snapshot.leading?.state.isOk !== true
+        ? []
+        : snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
+            const node = findNodeById(snapshot, master.id);
+            if (node?.memberState.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
+            if (master.failure === "agreed" && !hasLostAddress(master) && hasRejoined(node)) return [];
+            if (master.failure !== "agreed" && !reportsClusterDown(node)) return [];
+            const slots = formatSlotRanges(master.ranges);
+            return [
+              {
+                subject: { kind: "object", object: slots, member: node.member },
+                facts: { member: node.member, slots, count: countSlots(master.ranges) },
+                evidence: [...listShardResponseIds(snapshot, master), ...listClusterStateResponseIds(node)],
+              },
+            ];
+          }),
+  },
+  "redis-cluster/SlotsUnowned": {
+    level: "critical",
+    kind: "data",
+    consequences: ["some-clients-refused now"],
+    explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff"],
+    checks: "states-its-cause",
+    find: (snapshot) => {
+      const ranges = findUnassignedSlots(snapshot);
+      if (snapshot.leading === null || ranges.length === 0) return [];
+      return [
+        {
+          subject: wholeClusterResource,
+          facts: { slots: formatSlotRanges(ranges), count: countSlots(ranges) },
+          evidence: snapshot.nodes.flatMap(listClusterStateResponseIds),
         },
-        evidence: [node.nodes.evidence.id],
-      })),
-    ),
-};
+      ];
+    },
+  },
+} satisfies FindingGroup<"redis-cluster", ClusterSnapshot>;

@@ -25,7 +25,6 @@ import { countNeededReplicas } from "../../server/takeover/shortfalls";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { markIndependent } from "../../server/steps";
 import { getReplicaOffsetBytes, hasSameReplicationId, listFutureFollowers, needsRepointing } from "../candidates";
-import { listUnmonitoredMasters } from "../health";
 import {
   unreachableMasterAddressForFencing,
   findReplicationSource,
@@ -35,6 +34,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
+import { listUnmonitoredMasters } from "../unmonitored";
 import { checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {

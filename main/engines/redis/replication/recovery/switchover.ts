@@ -7,7 +7,6 @@ import { assessDemotion } from "../../server/takeover/demotion";
 import { getRunningSetting, checkCommandsAvailable } from "../../server/takeover/access";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { markIndependent } from "../../server/steps";
-import { listUnmonitoredReplicas } from "../health";
 import {
   findReplicaInSourceInfo,
   findSoleMaster,
@@ -16,6 +15,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
+import { listUnmonitoredReplicas } from "../unmonitored";
 import { checkNoUnreadMaster, checks, omitNullBlockers, conditions } from "./conditions";
 import {
   buildRedisCall,

@@ -1,6 +1,7 @@
+import type { FindingGroup } from "../../../api/findings";
 import { formatAddress } from "../../server/address";
 import { isServerDown, getReplicationInfo } from "../../server/server";
-import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../../shared/health/unmonitored";
+import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../../shared/health/unmonitored";
 import {
   findDataServerByAddress,
   getReplicationSource,
@@ -9,21 +10,23 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 
-export const memberNotMonitoredRule = createUnmonitoredMemberRule<SentinelSnapshot>((snapshot) => {
-  const members = [
-    ...snapshot.sentinels.flatMap((sentinel) => listUnknownServers(snapshot, sentinel)),
-    ...snapshot.sentinels.flatMap((sentinel) => listUnknownSentinels(snapshot, sentinel)),
-    ...snapshot.data.flatMap((server) => listUnknownReplicas(snapshot, server)),
-  ];
-  return [...new Map(members.map((member) => [member.address, member])).values()];
-});
+export const memberNotMonitoredFindings = {
+  "discover/MemberNotMonitored": declareUnmonitoredMembers<SentinelSnapshot>((snapshot) => {
+    const members = [
+      ...snapshot.sentinels.flatMap((sentinel) => listUnknownServers(snapshot, sentinel)),
+      ...snapshot.sentinels.flatMap((sentinel) => listUnknownSentinels(snapshot, sentinel)),
+      ...snapshot.data.flatMap((server) => listUnknownReplicas(snapshot, server)),
+    ];
+    return [...new Map(members.map((member) => [member.address, member])).values()];
+  }),
+} satisfies FindingGroup<"redis-sentinel", SentinelSnapshot>;
 
 function toUnmonitoredMember(address: string, evidence: string): UnmonitoredMember {
   return { name: address, address, evidence: [evidence] };
 }
 
 /**
- * Returns true unless a sentinel flags the member as down. Members that are down are reported by `deadMemberStillListedRule`
+ * Returns true unless a sentinel flags the member as down. Members that are down are reported by `deadMemberStillListedFindings`
  * instead.
  */
 function isUp({ flags }: { readonly flags: readonly string[] }): boolean {

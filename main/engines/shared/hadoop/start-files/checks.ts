@@ -2,7 +2,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
-import type { DetectedProblem, FindingRule } from "../../../api/rules";
+import type { DetectedProblem } from "../../../api/rules";
 import { createValidatorCheck, listEditedFileChecks } from "../../start/next-start/checks";
 import type { HadoopCliConfig } from "../command-line";
 import type { DaemonStatus } from "../daemon-state";
@@ -10,6 +10,7 @@ import type { HadoopEngine } from "../messages";
 import type { FileFault } from "./faults";
 import { areAllFilesRead, listSiteFilePaths, lookUpStartFiles, type StartFileSpec } from "./probes";
 import { remarkOnStart, type RebootInspection } from "../../../api/reboot";
+import type { FindingDeclaration } from "../../../api/findings";
 
 type Daemon = DaemonStatus<HadoopCliConfig>;
 
@@ -55,10 +56,12 @@ export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
       return mergePartialRecoveryPlans(plan, ...started.map((daemon) => assessFiles(daemon, lookUp)));
     },
   });
-  const rule: FindingRule<S> = {
-    code: `${engine}/ConfigurationInvalid`,
+  const configurationInvalid = {
+    level: "degraded",
+    consequences: ["start-fails on-restart"],
+    checks: "states-its-cause",
     find: ({ daemons }) => detectFaults(daemons, listFaults),
-  };
+  } satisfies FindingDeclaration<S>;
   const listStartChecks = ({ byMember }: S, member: string): readonly HostPrerequisite[] => {
     const daemon = byMember.get(member);
     // Only some values are validated, so an edit of a site file is still worth a warning.
@@ -75,7 +78,7 @@ export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
     if (daemon === undefined || areAllFilesRead(daemon.startFiles)) return {};
     return { remarks: remarkOnStart(assessFiles(daemon, lookUp)) };
   };
-  return { completeFiles, inspectReboot, addToRecovery, rule, listStartChecks };
+  return { completeFiles, inspectReboot, addToRecovery, configurationInvalid, listStartChecks };
 }
 
 /** The daemons of a host share their files, so each file is reported once. */

@@ -1,9 +1,9 @@
-import type { Finding, FindingKind } from "../../../../contract/model/health";
-import { collectInvestigations } from "../../api/findings";
-import type { Investigation, InvestigationTable } from "../../api/investigation";
-import { commonFindings } from "../findings";
-import { checkExit } from "./check-exit";
-import { checkLogs } from "./check-logs";
+import type { FindingKind, Finding } from "../../../contract/model/health";
+import { collectInvestigations } from "../../engines/api/findings";
+import type { Investigation, InvestigationTable } from "../../engines/api/investigation";
+import { checkExit } from "../../engines/shared/investigate/check-exit";
+import { checkLogs } from "../../engines/shared/investigate/check-logs";
+import { commonFindings } from "../assess/common-findings";
 
 /** A server that runs out of heap or descriptors stays up, and answers nothing. */
 const exhaustionPattern = /lang\.OutOfMemoryError|too many open files|no space left on device/i;
@@ -14,7 +14,7 @@ const defaultsByKind: Partial<Record<FindingKind, Investigation<unknown>>> = {
   unresponsive: [checkLogs({ failure: exhaustionPattern })],
 };
 
-const commonInvestigations = collectInvestigations(commonFindings);
+const commonInvestigations = collectInvestigations<unknown>(commonFindings);
 
 export function findInvestigation<S>(
   table: InvestigationTable<S>,
