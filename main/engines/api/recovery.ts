@@ -52,7 +52,7 @@ export interface StartStopCommandDescription {
 export type HostPrerequisite = CommandPrerequisite | StartCheck;
 
 type CommandPrerequisite = { readonly blocker: Message } & (
-  | { readonly kind: "reaches-any"; readonly targets: readonly DialTarget[] }
+  | { readonly kind: "reaches-any"; readonly targets: readonly Extract<DialTarget, { kind: "tcp" }>[] }
   /** A read-only command that exits with 0 if it finds the obstacle. */
   | { readonly kind: "finds-nothing"; readonly command: Command }
   /**

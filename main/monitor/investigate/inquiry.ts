@@ -89,7 +89,7 @@ function shareConnectionTests(read: Inquiry<unknown>["read"]): Inquiry<unknown>[
     const key = JSON.stringify([node, probe.ask]);
     const test = tests.get(key) ?? read(node, probe);
     tests.set(key, test);
-    // The cast is safe because all connection tests have the same parser.
+    // The cast is safe because tests of the same address have the same parser.
     return test as Promise<Reading<T>>;
   };
 }

@@ -1,7 +1,8 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { canarySilenceMs, type ReplicationConnection } from "../../engines/api/member";
-import { dialFromPeer, isResponding, settlesWithin, type PeerDialResult } from "../../remote/probe/dial-from-peer";
-import { testConnection } from "../../remote/probe/test-connections";
+import { settlesWithin } from "../../base/settles-within";
+import { isHostCutOff, isHostReached, type ConnectionOutcome } from "../../remote/probe/parse/connection-outcomes";
+import { isResponding, testConnection } from "../../remote/probe/test-connections";
 import type { SshConnectionPool } from "../../remote/ssh/access";
 import { SshError, type SshErrorKind } from "../../remote/ssh/ssh-error";
 
@@ -86,12 +87,12 @@ export function createPeerReachabilityCheck({
   /** Tells a slow host whose service port is closed from a lost host. sshd logs the attempt, so the service is tried first. */
   async function isReachedOnlyBySsh(
     link: ReplicationConnection | undefined,
-    serviceDials: Promise<readonly PeerDialResult[]>,
+    serviceDials: Promise<readonly ConnectionOutcome[]>,
   ): Promise<boolean> {
     if (link === undefined) return false;
-    if ((await settlesWithin(serviceDials, openPortMs)) && !(await serviceDials).includes("not-reached")) return false;
+    if ((await settlesWithin(serviceDials, openPortMs)) && !(await serviceDials).some(isHostCutOff)) return false;
     const target = { host: link.target.host, port: getSshPort(link.to) };
-    return (await testConnection(access.node(link.from), target, undefined)) === "connected";
+    return (await testConnection(access.node(link.from), target)) === "connected";
   }
 
   async function checkHost(
@@ -116,15 +117,15 @@ export function createPeerReachabilityCheck({
       .filter(({ from, isTestHarmful }) => isReady(from) && (mayBeLost || !isTestHarmful))
       .slice(0, maxTestingPeers);
     const serviceDials = Promise.all(
-      testingPeers.map(({ from, target, protocol }) => dialFromPeer(access.node(from), target, protocol)),
+      testingPeers.map(({ from, target, protocol }) => testConnection(access.node(from), target, protocol)),
     );
     if (link.state === "ready" && (await isReachedOnlyBySsh(testingPeers[0], serviceDials))) return;
-    const dialResults = await serviceDials;
-    const peers = testingPeers.filter((_, at) => dialResults[at] === "not-reached").map(({ from }) => from);
-    if (dialResults.includes("reached")) reachedByPeers.add(node);
+    const outcomes = await serviceDials;
+    const peers = testingPeers.filter((_, at) => isHostCutOff(outcomes[at])).map(({ from }) => from);
+    if (outcomes.some(isHostReached)) reachedByPeers.add(node);
     else reachedByPeers.delete(node);
     const hasReconnected = link.state === "broken" && isReady(node);
-    if (peers.length > 0 && !dialResults.includes("reached") && !own.hasAnswered && !hasReconnected) {
+    if (peers.length > 0 && !outcomes.some(isHostReached) && !own.hasAnswered && !hasReconnected) {
       if (isReady(node) && isRecovering()) return;
       // A canary that has been trying for longer stands for the second check. Its other hosts join in only later.
       const isLasting = peers.some((peer) => measureSilenceMs(peer, node) >= canarySilenceMs);

@@ -4,7 +4,8 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { PoweredOffHost } from "../../engines/api/recovery";
 import { isLocalOnlyAddress, isLoopback } from "../../engines/shared/network/loopback";
 import { isHeldByPeer } from "../../fleet/inventory/signs-of-life";
-import { dialFromPeer } from "../../remote/probe/dial-from-peer";
+import { isHostReached } from "../../remote/probe/parse/connection-outcomes";
+import { testConnection } from "../../remote/probe/test-connections";
 import type { GreetingProtocol } from "../../remote/probe/probe";
 import type { SshConnectionPool } from "../../remote/ssh/access";
 import { findMemberPort } from "../../recovery/team/references";
@@ -29,11 +30,11 @@ export async function findSignOfLife(
 
   async function askPeers(): Promise<string | undefined> {
     if (isLocalOnlyAddress(address)) return undefined;
-    const results = await Promise.all(
-      peers.slice(0, maxAskedPeers).map((peer) => dialFromPeer(peer, { kind: "tcp", host: address, port }, greeting)),
+    const outcomes = await Promise.all(
+      peers.slice(0, maxAskedPeers).map((peer) => testConnection(peer, { host: address, port }, greeting)),
     );
-    if (!results.includes("reached")) return undefined;
-    return (await isHeldByPeer(peers, address)) ? undefined : peers[results.indexOf("reached")]?.node;
+    if (!outcomes.some(isHostReached)) return undefined;
+    return (await isHeldByPeer(peers, address)) ? undefined : peers[outcomes.findIndex(isHostReached)]?.node;
   }
 
   const [ssh, peer] = await Promise.all([

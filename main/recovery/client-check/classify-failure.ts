@@ -1,6 +1,7 @@
 // Says whose fault it is that a client's request got no answer.
 import { RequestRefusedError } from "../../engines/api/clients";
 import type { Message } from "../../../contract/i18n/message";
+import { isHostCutOff } from "../../remote/probe/parse/connection-outcomes";
 import { describeProbeError } from "../../remote/probe/run-probes";
 import { classifyDialError } from "../../remote/probe/test-connections";
 import { ServiceProtocolError, type WireProtocolErrorKind } from "../../remote/probe/wire-error";
@@ -45,5 +46,5 @@ function findKind(error: unknown): RequestFailure["kind"] {
   if (error.kind === "deadline") return "unanswered";
   const outcome = classifyDialError(error);
   if (outcome === "refused") return "refused";
-  return outcome === "no-route" ? "unanswered" : "unknown";
+  return isHostCutOff(outcome) ? "unanswered" : "unknown";
 }

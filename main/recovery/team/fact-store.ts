@@ -1,7 +1,7 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Clock } from "../../base/clock";
 import { hasZeroExitCode } from "../../engines/shared/control/host-access";
-import { settlesWithin } from "../../remote/probe/dial-from-peer";
+import { settlesWithin } from "../../base/settles-within";
 import type { SshConnectionPool } from "../../remote/ssh/access";
 import { SshError } from "../../remote/ssh/ssh-error";
 import { buildListFactsScript, buildReadOthersCommand, buildWriteFactsCommand, parseFactListing } from "./fact-files";

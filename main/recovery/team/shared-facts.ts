@@ -11,7 +11,7 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import type { Clock } from "../../base/clock";
 import type { AnyEngine } from "../../engines/api/engine";
 import { logUnlessClosed } from "../../monitor/poll/peer-check";
-import { settlesWithin } from "../../remote/probe/dial-from-peer";
+import { settlesWithin } from "../../base/settles-within";
 import type { SharedFactsPort } from "../runner/ports";
 import type { SshConnectionPool } from "../../remote/ssh/access";
 import type { StoredDocument } from "../../base/store/state";

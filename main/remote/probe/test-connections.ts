@@ -1,12 +1,18 @@
+// The one test of whether a host can connect to a port. It starts no process.
+import type { Duplex } from "node:stream";
+import { settlesWithin } from "../../base/settles-within";
 import type { HostSshClient } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
-import { closeTestConnection, isDialling, settlesWithin } from "./dial-from-peer";
-import { formatHostAndPort, type ConnectionOutcome } from "./parse/connection-outcomes";
-import type { ConnectionTest } from "./probe";
+import {
+  formatHostAndPort,
+  parseDialProblem,
+  type ConnectionOutcome,
+  type ConnectionTarget,
+} from "./parse/connection-outcomes";
+import type { ConnectionTest, GreetingProtocol } from "./probe";
+import { finishMysqlGreeting } from "./wire/mysql-connection";
 
-type Target = ConnectionTest["targets"][number];
-
-/** Leaves time for one retransmission. */
+/** Leaves time for one retransmission. The kernel of even a busy host answers well within it. */
 const unansweredMs = 2_000;
 const greetingMs = 1_000;
 const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
@@ -22,8 +28,8 @@ export async function testConnections(access: HostSshClient, { targets, protocol
 /** Silence counts only if the host answers before and after the wait, which rules out a slow SSH connection. */
 export async function testConnection(
   access: HostSshClient,
-  { host, port }: Target,
-  protocol: ConnectionTest["protocol"],
+  { host, port }: ConnectionTarget,
+  protocol?: GreetingProtocol,
 ): Promise<ConnectionOutcome> {
   const dial: { outcome: ConnectionOutcome | null; closed?: Promise<void> } = { outcome: null };
   const dialled = access
@@ -40,12 +46,29 @@ export async function testConnection(
   return dial.outcome ?? (isUnanswered ? "unanswered" : "unknown");
 }
 
-/** sshd passes on the text of `strerror` or `gai_strerror`, which glibc and musl word differently. */
 export function classifyDialError(error: unknown): ConnectionOutcome {
-  const problem = error instanceof SshError && error.kind === "dial-refused" ? String(error.facts["problem"]) : "";
-  if (/connection refused/i.test(problem)) return "refused";
-  if (/no route to host|(?:host|network) (?:is )?(?:unreachable|down)/i.test(problem)) return "no-route";
-  return /service not known|name resolution|does not resolve|no address associated/i.test(problem)
-    ? "unresolved"
-    : "unknown";
+  if (!(error instanceof SshError)) return "unknown";
+  if (error.kind === "forwarding-refused") return "forbidden";
+  return error.kind === "dial-refused" ? parseDialProblem(String(error.facts["problem"])) : "unknown";
+}
+
+async function closeTestConnection(stream: Duplex, node: string, protocol?: GreetingProtocol): Promise<void> {
+  if (protocol === "mysql") await finishMysqlGreeting(stream, node);
+  else stream.destroy();
+}
+
+export function isResponding(node: HostSshClient): Promise<boolean> {
+  return node.read(":", limits).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Returns true if both the host and its relay, if it has one, respond. A slow relay must not pass for a silent target. */
+export async function isDialling(node: HostSshClient): Promise<boolean> {
+  const isRelayResponding = node.pingRelay?.().then(
+    () => true,
+    () => false,
+  );
+  return (await isResponding(node)) && ((await isRelayResponding) ?? true);
 }

@@ -56,6 +56,8 @@ describe.skipIf(isSshdMissing)("connection tests behind a real sshd", () => {
   });
 
   it("does not blame an address to which sshd may not forward", async () => {
-    expect(await testPort(await findFreePort(["127.0.0.1"]), ["PermitOpen none"])).toMatchObject({ value: "unknown" });
+    expect(await testPort(await findFreePort(["127.0.0.1"]), ["PermitOpen none"])).toMatchObject({
+      value: "forbidden",
+    });
   });
 });

@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { openServerStream, parseServerAddress } from "../../../main/app/attach/open-stream";
-import { dialFromPeer } from "../../../main/remote/probe/dial-from-peer";
+import { testConnection } from "../../../main/remote/probe/test-connections";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd } from "../../../tools/lab/sshd";
 import { isEchoed, limits, readToEnd, sh } from "./conformance/helpers";
@@ -66,7 +66,7 @@ describe.skipIf(isSshdMissing).each(["built-in", "system"] as const)(
       async (setting) => {
         const { node, sshd, tcp } = await connect([setting], false);
         expect(await getErrorKind(node.dial(tcp, limits))).toBe("forwarding-refused");
-        expect(await dialFromPeer(node, tcp)).toBe("unknown");
+        expect(await testConnection(node, tcp)).toBe("forbidden");
         expect(listRelays(sshd.pid)).toEqual([]);
         const relayed = await connect([setting], true);
         expect(await isEchoed(relayed.node, tcp, hello)).toBe(true);
@@ -160,9 +160,9 @@ describe.skipIf(isSshdMissing).each(["built-in", "system"] as const)(
       await node.pingRelay?.();
       const [relay] = listRelays(sshd.pid);
       process.kill(relay, "SIGSTOP");
-      const result = dialFromPeer(node, tcp);
+      const result = testConnection(node, tcp);
       await node.run(sh("sleep 4"), limits).finally(() => process.kill(relay, "SIGCONT"));
-      expect(await result).not.toBe("not-reached");
+      expect(await result).not.toBe("unanswered");
     });
   },
 );

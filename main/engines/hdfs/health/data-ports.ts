@@ -1,8 +1,9 @@
 import { formatNameList } from "../../../../contract/logic/verdicts";
+import { isPortBlocked } from "../../../remote/probe/parse/connection-outcomes";
 import type { FindingGroup } from "../../api/findings";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { getProcessAgeMs } from "../../shared/hadoop/registration";
-import { isBlocked, sendsHeartbeats } from "../readings/data-ports";
+import { sendsHeartbeats } from "../readings/data-ports";
 import type { ReportedDataNodeStatus } from "../readings/name-node";
 import {
   findActiveNameNode,
@@ -37,7 +38,7 @@ export const dataPortBlockedFindings = {
         );
       };
       const blocked = (getActiveNameNodeStatus(snapshot)?.dataNodes ?? [])
-        .filter(({ address }) => isBlocked(now.value.get(address)) && isBlocked(before.value.get(address)))
+        .filter(({ address }) => isPortBlocked(now.value.get(address)) && isPortBlocked(before.value.get(address)))
         .filter((one) => sendsHeartbeats(one) && hasKeptRunning(one));
       const [first] = blocked;
       if (first === undefined) return [];

@@ -1,5 +1,9 @@
 // Tests the DataNodes' data ports from the active NameNode's host. Heartbeats go the other way, and do not show a blocked port.
-import { type ConnectionOutcome, parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import {
+  type ConnectionOutcome,
+  isPortBlocked,
+  parseConnectionOutcomes,
+} from "../../../remote/probe/parse/connection-outcomes";
 import type { ConnectionTest, Probe } from "../../../remote/probe/probe";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { type NameNodeReading, getActiveStatus } from "./directories";
@@ -13,10 +17,6 @@ const maxSilenceMs = 6_000;
 
 export function sendsHeartbeats({ isDead, silentMs }: ReportedDataNodeStatus): boolean {
   return !isDead && silentMs <= maxSilenceMs;
-}
-
-export function isBlocked(outcome: ConnectionOutcome | undefined): boolean {
-  return outcome === "unanswered" || outcome === "no-route" || outcome === "refused";
 }
 
 /** A client gives a block up when it cannot connect to one of its DataNodes. */
@@ -46,6 +46,6 @@ export const dataPortsProbe: Probe<PortOutcomes> = {
   reuse: {
     forMs: 3_600_000,
     isUnchanged: ({ value }, now, before) =>
-      ![...value.values()].some(isBlocked) && countAbandonedBlocks(now) === countAbandonedBlocks(before),
+      ![...value.values()].some(isPortBlocked) && countAbandonedBlocks(now) === countAbandonedBlocks(before),
   },
 };

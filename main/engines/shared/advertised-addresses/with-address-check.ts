@@ -1,5 +1,6 @@
 import type { GreetingProtocol, Probe, Probes, Readings } from "../../../remote/probe/probe";
 import {
+  cannotConnect,
   formatHostAndPort,
   parseConnectionOutcomes,
   type ConnectionOutcome,
@@ -171,8 +172,8 @@ function detectUnreachableAddresses<F extends SettingFields, P extends Probes>(
   // The test may be minutes old, so only the addresses that are still advertised count.
   return listAddressesToTest(adapter, memberConfig, readings).flatMap((one): readonly DetectedProblem[] => {
     const address = formatHostAndPort(one);
-    const outcome = tested.value.get(address) ?? "unknown";
-    if (outcome === "connected" || outcome === "unknown") return [];
+    const outcome = tested.value.get(address);
+    if (!cannotConnect(outcome)) return [];
     return [
       {
         subject: { kind: "object", object: address, member },

@@ -1,7 +1,11 @@
 // Makes the tries, through lookups. A login shows most, so the port is tested only where no login gave an answer.
 import { createMessage } from "../../../../contract/i18n/message";
 import { certificateSchema } from "../../../../contract/model/certificates";
-import { formatHostAndPort, parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import {
+  cannotConnect,
+  createConnectionProbe,
+  formatHostAndPort,
+} from "../../../remote/probe/parse/connection-outcomes";
 import type { ConnectionOccasion, ConnectionResult, PeerConnection } from "../../api/connections";
 import type { PlanLookup } from "../../api/recovery";
 import type { EngineSafetyFacts } from "../../api/safety";
@@ -65,17 +69,17 @@ function tryConnection(connection: PeerConnection, lookUp: PlanLookup): Connecti
 function tryPort(connection: PeerConnection, lookUp: PlanLookup): ConnectionResult | null {
   const { from, address, protocol, isIndirect, mayBeClosed, isTestHarmful } = connection;
   if (isTestHarmful) return { kind: "untried", cause: createMessage("connections/untried.harmful") };
-  const targets = [{ host: address.host, port: address.port }];
-  const ask = { kind: "connect", targets, ...(protocol && { protocol }) } as const;
-  const reading = lookUp(from.node, { ask, parse: parseConnectionOutcomes });
+  const reading = lookUp(from.node, createConnectionProbe(address, protocol));
   if (reading === null) return null;
   if (reading.kind !== "value") return { kind: "untried", cause: reading.reason };
-  const outcome = reading.value.get(formatHostAndPort(address)) ?? "unknown";
+  const outcome = reading.value;
   if (outcome === "connected" || (outcome === "refused" && mayBeClosed)) return { kind: "connected" };
-  if (outcome !== "unknown" && !isIndirect)
-    return { kind: "failed", cause: createMessage(`connections/cause.${outcome}`) };
-  const reason = outcome === "unknown" ? "no-forwarding" : "indirect";
-  return { kind: "untried", cause: createMessage(`connections/untried.${reason}`, { node: from.node }) };
+  const facts = { node: from.node };
+  if (outcome === "forbidden") return { kind: "untried", cause: createMessage("connections/untried.forbidden", facts) };
+  if (!cannotConnect(outcome))
+    return { kind: "untried", cause: createMessage("connections/untried.no-forwarding", facts) };
+  if (isIndirect) return { kind: "untried", cause: createMessage("connections/untried.indirect", facts) };
+  return { kind: "failed", cause: createMessage(`connections/cause.${outcome}`) };
 }
 
 /** OpenSSL's clients say only "certificate verify failed". */

@@ -1,7 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { redact } from "../../../../contract/logic/redact";
-import { dialFromPeer } from "../../../remote/probe/dial-from-peer";
-import type { CommandLimits, CommandOutput, DialTarget, HostSshClient } from "../../../remote/ssh/access";
+import { isHostCutOff, type ConnectionTarget } from "../../../remote/probe/parse/connection-outcomes";
+import { testConnection } from "../../../remote/probe/test-connections";
+import type { CommandLimits, CommandOutput, HostSshClient } from "../../../remote/ssh/access";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
 import { warnFromHost, type HostCheckResult, type ValidatorCheck } from "../../api/start-checks";
 import { hasZeroExitCode, runIfSudoAllows } from "./host-access";
@@ -80,7 +81,7 @@ export function findComplaints(
   return [isWarning ? warnFromHost(result, "start-fails unchecked") : result];
 }
 
-async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {
-  const results = await Promise.all(targets.map((target) => dialFromPeer(access, target)));
-  return results.length > 0 && results.every((result) => result === "not-reached");
+async function reachesNone(access: HostSshClient, targets: readonly ConnectionTarget[]): Promise<boolean> {
+  const outcomes = await Promise.all(targets.map((target) => testConnection(access, target)));
+  return outcomes.length > 0 && outcomes.every(isHostCutOff);
 }

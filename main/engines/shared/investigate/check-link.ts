@@ -1,7 +1,12 @@
 // Tries a failing connection from the host that needs it. It stops before any login, so it cannot lock an account.
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
 import type { Cause } from "../../../../contract/model/diagnosis";
-import { formatHostAndPort, parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import {
+  cannotConnect,
+  createConnectionProbe,
+  formatHostAndPort,
+  isHostCutOff,
+} from "../../../remote/probe/parse/connection-outcomes";
 import { ParseError, type GreetingProtocol, type Probe } from "../../../remote/probe/probe";
 import { bindArguments, loadScript } from "../../../remote/ssh/script";
 import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
@@ -42,40 +47,33 @@ export function checkLinks<S>(listLinks: (inquiry: Inquiry<S>) => readonly Link[
 }
 
 async function checkLink(inquiry: Inquiry<unknown>, link: Link): Promise<CheckResult> {
-  const { host, port, protocol } = link;
+  const { host, port } = link;
   const from = inquiry.servers.find(({ member }) => member === link.from);
   const to = inquiry.servers.find(({ member }) => member === link.to);
   if (from?.isReachable !== true) return {};
   if (to?.isStopped === true) return blamePeer(inquiry, "investigate/link.peer-stopped", link);
   const address = formatHostAndPort(link);
   const facts = { member: from.member, node: from.node, host, port, address };
-  const ask = { kind: "connect", targets: [{ host, port }], ...(protocol && { protocol }) } as const;
-  const reading = await inquiry.read(from.node, { ask, parse: parseConnectionOutcomes });
+  const reading = await inquiry.read(from.node, createConnectionProbe(link, link.protocol));
   // A configured loopback address that answers may be a tunnel, or the peer may share the machine.
-  const mayReachPeer = !link.isAdvertised && reading.kind === "value" && reading.value.get(address) === "connected";
+  const mayReachPeer = !link.isAdvertised && reading.kind === "value" && reading.value === "connected";
   if (to !== undefined && to.node !== from.node && isLocalOnlyAddress(host) && !mayReachPeer)
     return { causes: [createCause("investigate/link.to-loopback", { ...facts, peer: to.member }, { recoveries: [] })] };
 
   if (reading.kind !== "value") return { unread: [reading.reason] };
-  const outcome = reading.value.get(address) ?? "unknown";
+  const outcome = reading.value;
   if (outcome === "connected") return { ruledOut: [createMessage("investigate/link.connected", facts)] };
   // sshd gives no reason for a connection that fails before a packet is sent.
   const mayLackRoute = outcome !== "refused" && outcome !== "unresolved" && !isInContainer(from);
   const routes = mayLackRoute ? await checkRoutes(inquiry, from, host, to) : {};
   if (routes.missing !== undefined) return { causes: [routes.missing] };
   // A container has its own names and routes, so a failure on its host proves nothing.
-  if (outcome === "unknown" || isInContainer(from))
+  if (!cannotConnect(outcome) || isInContainer(from))
     return { unread: [createMessage("investigate/link.untested", facts)] };
 
   if (to?.isReachable === false) return blamePeer(inquiry, "investigate/link.peer-lost", link);
   // A server on a lost host no longer reports its address, so the silent peer may be that one.
-  if (
-    to === undefined &&
-    outcome !== "refused" &&
-    outcome !== "unresolved" &&
-    inquiry.servers.some((one) => !one.isReachable)
-  )
-    return {};
+  if (to === undefined && isHostCutOff(outcome) && inquiry.servers.some((one) => !one.isReachable)) return {};
   const exact = outcome === "refused" && to !== undefined ? await explainRefusal(inquiry, link, to) : null;
   const configured = link.isAdvertised && to !== undefined ? to : from;
   const repair =

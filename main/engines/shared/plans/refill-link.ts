@@ -1,5 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { formatHostAndPort, parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import {
+  cannotConnect,
+  createConnectionProbe,
+  formatHostAndPort,
+} from "../../../remote/probe/parse/connection-outcomes";
 import type { PlanLookup } from "../../api/recovery";
 import { isInContainer, type ServerOnHost } from "../start/server-files/read";
 
@@ -13,12 +17,9 @@ export function listRefillLinkBlockers(
   lookUp: PlanLookup | undefined,
 ): readonly Message[] {
   if (lookUp === undefined || isInContainer(server)) return [];
-  const { host, port } = source;
+  const tested = lookUp(server.node, createConnectionProbe(source));
+  if (tested?.kind !== "value" || !cannotConnect(tested.value)) return [];
   const address = formatHostAndPort(source);
-  const ask = { kind: "connect", targets: [{ host, port }] } as const;
-  const reading = lookUp(server.node, { ask, parse: parseConnectionOutcomes });
-  const outcome = reading?.kind === "value" ? (reading.value.get(address) ?? "unknown") : "unknown";
-  if (outcome === "connected" || outcome === "unknown") return [];
   const facts = { member: server.member, node: server.node, source: source.member, address };
   return [createMessage("safety/refill-unreachable", facts)];
 }

@@ -1,4 +1,5 @@
 import type { Message } from "../../../../contract/i18n/message";
+import { isHostCutOff, parseDialProblem } from "../../../remote/probe/parse/connection-outcomes";
 import { ParseError, type Probe, type Reading } from "../../../remote/probe/probe";
 
 /**
@@ -34,9 +35,9 @@ export function getZooKeeperServingState(
   const { code, facts } = reading.reason;
   // SSH reports a refused connection both if the ZooKeeper port is closed and if sshd has port forwarding disabled.
   // Check the error text to tell the two apart.
-  const refusal = code === "ssh/dial-refused" ? String(facts["problem"]) : "";
-  if (/Connection refused/.test(refusal)) return "out";
-  return code === "ssh/deadline" || /No route to host|unreachable|timed out/.test(refusal) ? "unreached" : "unknown";
+  const outcome = code === "ssh/dial-refused" ? parseDialProblem(String(facts["problem"])) : "unknown";
+  if (outcome === "refused") return "out";
+  return code === "ssh/deadline" || isHostCutOff(outcome) ? "unreached" : "unknown";
 }
 
 /**

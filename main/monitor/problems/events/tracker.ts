@@ -3,7 +3,7 @@ import type { Assessment } from "../../../../contract/model/assessment";
 import type { Cluster } from "../../../../contract/model/inventory";
 import { logUnlessClosed } from "../../poll/peer-check";
 import type { ServerReadings } from "../../poll/server-readings";
-import { settlesWithin } from "../../../remote/probe/dial-from-peer";
+import { settlesWithin } from "../../../base/settles-within";
 import type { Circumstances } from "../circumstances";
 import type { DueProblem } from "../due";
 import { noteCountedLosses } from "./counted-losses";

@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { CanaryStatus } from "../../../../contract/model/client-check";
 import { canarySlotCount, type CanaryLane } from "../../../engines/api/clients";
 import type { LostWrites } from "../../../monitor/poll/server-readings";
-import { settlesWithin } from "../../../remote/probe/dial-from-peer";
+import { settlesWithin } from "../../../base/settles-within";
 import type { RequestFailure } from "../classify-failure";
 import { createLedger } from "./ledger";
 import { createPathPool, identifyPath, listPaths, type Path, type PathDeps } from "./paths";

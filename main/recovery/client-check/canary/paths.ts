@@ -1,7 +1,8 @@
 // The connections of a canary: each from one host to one server.
 import { createMessage } from "../../../../contract/i18n/message";
 import type { CanaryLane, CanarySender, CanaryServer } from "../../../engines/api/clients";
-import { isDialling, settlesWithin } from "../../../remote/probe/dial-from-peer";
+import { settlesWithin } from "../../../base/settles-within";
+import { isDialling } from "../../../remote/probe/test-connections";
 import type { ServiceClient } from "../../../remote/probe/wire/wire";
 import type { HostSshClient } from "../../../remote/ssh/access";
 import { SshError } from "../../../remote/ssh/ssh-error";

@@ -4,7 +4,7 @@ import type { Engine } from "../../../engines/api/engine";
 import type { SettingFields } from "../../../engines/api/member";
 import { mergePartialRecoveryPlans } from "../../../engines/api/plan-parts";
 import type { PlanLookup } from "../../../engines/api/recovery";
-import { parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import { cannotConnect, createConnectionProbe } from "../../../remote/probe/parse/connection-outcomes";
 import type { Probes } from "../../../remote/probe/probe";
 import type { ComposedRecovery } from "../../runner/plan/composed";
 import { listOtherHosts } from "../connect/schedule";
@@ -44,16 +44,10 @@ function findClosedWay<F extends SettingFields, P extends Probes, S>(
   if (server === undefined || host === undefined) return null;
   const nodes = [...new Set(engine.members(snapshot).map(({ node }) => node))];
   const testers = nodes.length === 1 ? nodes : listOtherHosts(server.node, { nodes }).slice(0, 2);
-  const ask = {
-    kind: "connect",
-    targets: [{ host, port: Number(port) }],
-    ...(engine.greeting && { protocol: engine.greeting }),
-  } as const;
+  const probe = createConnectionProbe({ host, port: Number(port) }, engine.greeting);
   const isClosedTo = (tester: string): boolean => {
-    const tried = lookUp(tester, { ask, parse: parseConnectionOutcomes });
-    return (
-      tried?.kind === "value" && [...tried.value.values()].every((one) => one !== "connected" && one !== "unknown")
-    );
+    const tried = lookUp(tester, probe);
+    return tried?.kind === "value" && cannotConnect(tried.value);
   };
   const facts = { address: server.address, testers: testers.join(", ") };
   return testers.every(isClosedTo) ? createMessage("access/canary.no-way", facts) : null;

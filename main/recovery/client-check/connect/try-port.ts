@@ -1,5 +1,5 @@
 // Connects to a server's client port from other hosts.
-import type { ConnectionOutcome } from "../../../remote/probe/parse/connection-outcomes";
+import { isHostReached, isPortBlocked, type ConnectionOutcome } from "../../../remote/probe/parse/connection-outcomes";
 import type { PortRecord } from "./record";
 import { maxLoggedTests, type PortTarget } from "./schedule";
 
@@ -20,8 +20,6 @@ export type PortTrial =
   /** `never-open`: the port may be closed to these hosts on purpose. */
   | { readonly kind: "never-open" | "unknown" };
 
-const failures: readonly ConnectionOutcome[] = ["refused", "no-route", "unanswered"];
-
 export async function tryPort(connect: Connect, target: PortTarget, record: PortRecord): Promise<PortTrial> {
   const { testers, port, host } = target;
   const [first, ...others] = testers;
@@ -33,12 +31,12 @@ export async function tryPort(connect: Connect, target: PortTarget, record: Port
   const connected = testers.filter((_, at) => outcomes[at] === "connected");
   if (connected.length > 0) return { kind: "open", testers: connected };
   if (!target.isForMembers && !testers.some((one) => record.openTo.includes(one))) return { kind: "never-open" };
-  if (!outcomes.every((one) => failures.includes(one))) return { kind: "unknown" };
+  if (!outcomes.every(isPortBlocked)) return { kind: "unknown" };
 
   const closed = { kind: "closed", host, testers, isRefused: outcomes.includes("refused") } as const;
   if (closed.isRefused || record.closedAtMs !== undefined) return closed;
   // A partition between the members says nothing about clients.
-  return ["connected", "refused"].includes(await connect(first, target)) ? closed : { kind: "unknown" };
+  return isHostReached(await connect(first, target)) ? closed : { kind: "unknown" };
 }
 
 export function recordTrial(record: PortRecord, target: PortTarget, trial: PortTrial, nowMs: number): PortRecord {

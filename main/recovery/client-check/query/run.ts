@@ -4,7 +4,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { toTextPattern } from "../../../../contract/logic/text-pattern";
 import type { ClientQuery, QueryStatus } from "../../../../contract/model/client-check";
 import type { ClientQueryRequest } from "../../../engines/api/clients";
-import { isDialling } from "../../../remote/probe/dial-from-peer";
+import { isDialling } from "../../../remote/probe/test-connections";
 import type { ServiceClient } from "../../../remote/probe/wire/wire";
 import type { HostSshClient } from "../../../remote/ssh/access";
 import { classifyFailure } from "../classify-failure";

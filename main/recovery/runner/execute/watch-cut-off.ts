@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RunRecord } from "../../../../contract/model/recovery";
 import type { ReplicationConnection } from "../../../engines/api/member";
-import { parseConnectionOutcomes } from "../../../remote/probe/parse/connection-outcomes";
+import { createConnectionProbe, isHostCutOff } from "../../../remote/probe/parse/connection-outcomes";
 import type { Probe } from "../../../remote/probe/probe";
 import type { ExecutionDeps } from "./live-run";
 import type { SnapshotConditionChecker } from "./observe";
@@ -39,10 +39,6 @@ export function createCutOffCheck(
 /** Without a link, the probe shows only whether the host responds. */
 function createCutOffProbe(link: ReplicationConnection | undefined): Probe<boolean> {
   if (link === undefined) return { ask: { kind: "read", script: ":" }, parse: () => false };
-  const { target, protocol } = link;
-  return {
-    ask: { kind: "connect", targets: [{ host: target.host, port: target.port }], ...(protocol && { protocol }) },
-    parse: (text) =>
-      [...parseConnectionOutcomes(text).values()].some((one) => one === "unanswered" || one === "no-route"),
-  };
+  const { ask, parse } = createConnectionProbe(link.target, link.protocol);
+  return { ask, parse: (text) => isHostCutOff(parse(text)) };
 }
