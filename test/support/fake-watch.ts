@@ -3,7 +3,7 @@ import { withChanges } from "../../contract/logic/with-changes";
 import { alertChannelDefaults } from "../../contract/model/alerts";
 import { updateEpisodes } from "../../main/reporting/alerts/flapping";
 import { emptyAlertState } from "../../main/reporting/alerts/state";
-import { updateAlertsFromPoll } from "../../main/reporting/alerts/track";
+import { updateAlertsFromPoll } from "../../main/reporting/alerts/channels";
 import { followFindings } from "../../main/monitor/assess/follow-findings";
 import { buildProblems } from "../../main/monitor/problems/build";
 import { noCircumstances } from "../../main/monitor/problems/circumstances";

@@ -1,12 +1,16 @@
+// The desktop's notifications. They follow the same alerts as a channel does, and sum them up for each cluster.
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { findSuspectedOutageFinding, getFindingMessage, listRootCauseFindings } from "../../../contract/logic/findings";
+import { findSuspectedOutageFinding, getFindingMessage, listRootCauseFindings, mayBeOutage } from "../../../contract/logic/findings";
 import { findCausingClusterId } from "../../../contract/logic/platform";
 import type { Finding } from "../../../contract/model/health";
 import type { Preferences } from "../../../contract/model/preferences";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Catalogue } from "../../../contract/i18n/message";
-import { isConclusive, listDueProblems } from "../../monitor/problems/due";
+import { isConclusive, listDueProblems, type DueProblem } from "../../monitor/problems/due";
+import { identifyAlert } from "./confirm";
+import type { AlertIdentity } from "./state";
+import { trackAlerts, type AlertChanges, type Tracked } from "./track";
 
 /**
  * The severity of an alarm. `feared` means that the cluster may be in a critical state, but Evenkeel cannot confirm
@@ -21,109 +25,87 @@ export interface Alarm {
   readonly newCodes: readonly string[];
 }
 
-/**
- * The number of consecutive improved polls needed to clear an alarm. One is not enough, because a partly recovered
- * cluster can switch back and forth between states.
- */
-const pollsToClearAlarm = 2;
-/**
- * If a problem has been absent for longer than this, its return raises a new alarm, even if the previous alarm has not
- * cleared yet.
- */
-const newIncidentAfterMs = 60_000;
-
-interface AlarmState {
-  readonly severity: AlarmSeverity;
-  /**
-   * The codes of the critical or possibly critical problems in the last poll that had any. The next field, `reached`,
-   * is the number of hosts that were reachable in that poll.
-   */
-  readonly codes: readonly string[];
-  readonly reached: number;
-  /** The codes of the critical findings that the user has already been notified of during this incident. */
-  readonly notifiedCodes: readonly string[];
-  /** The time of the first poll that no longer showed the problem, or null while the problem is present. */
-  readonly clearedAt: number | null;
-  readonly improvedPollCount: number;
+interface DesktopAlert extends AlertIdentity {
+  readonly headline: Finding;
+  readonly isPage: boolean;
 }
 
+interface ClusterAlerts {
+  readonly open: readonly Tracked<DesktopAlert>[];
+  /** The first poll that showed no outage any more. Null while one is shown or suspected. */
+  readonly goneAtMs: number | null;
+}
+
+const noAlerts: ClusterAlerts = { open: [], goneAtMs: null };
+/** A notification does not stay open as a channel's alert does. So an outage that returns after this long gets another. */
+const newOutageAfterMs = 60_000;
+
 /**
- * Creates a function that decides, for each health assessment, whether to raise or clear the cluster's alarm. An alarm
- * is raised when the cluster is critical or may be critical. During quiet hours or a mute, the alarm is held back and
- * raised later if the problem is still present.
+ * Creates a function that returns the notification for each assessment, if one is due. Quiet hours and a mute hold it back,
+ * and it follows if the problem outlasts them.
  */
 export function createClusterAlarmEvaluator(
   isQuiet: () => boolean,
   isMuted: (clusterId: string) => boolean,
 ): (assessment: Assessment) => Alarm | null {
-  const alarmStates = new Map<string, AlarmState | null>();
+  const clusters = new Map<string, ClusterAlerts>();
   return (assessment) => {
-    const { clusterId } = assessment;
+    const { clusterId, findings, takenAt } = assessment;
     if (!isConclusive(assessment)) return null;
-    // Discard a muted cluster's alarm state, so that a continuing problem raises a new alarm when the mute expires.
     if (isMuted(clusterId)) {
-      alarmStates.delete(clusterId);
+      clusters.delete(clusterId);
       return null;
     }
-    const pages = listPages(assessment, isMuted);
-    const { next, kind, newCodes = [] } = computeNextAlarmState(alarmStates.get(clusterId) ?? null, assessment, pages);
-    const isSuppressed = kind !== null && isQuiet();
-    if (!isSuppressed || next === null) alarmStates.set(clusterId, next);
-    return kind === null || isSuppressed ? null : { kind, assessment, newCodes };
+    const last = clusters.get(clusterId) ?? noAlerts;
+    const due = listDueProblems(assessment).map((problem) => toDesktopAlert(problem, assessment, isMuted));
+    const hasReturned = due.some(({ isPage }) => isPage) && takenAt - (last.goneAtMs ?? takenAt) > newOutageAfterMs;
+    const known = hasReturned ? [] : last.open;
+    const route = ({ isPage }: DesktopAlert): readonly string[] => (isPage && !isQuiet() ? ["desktop"] : []);
+    const changes = trackAlerts(known, { assessment, due, route });
+
+    // The end is announced for the whole cluster, so it waits for a critical problem that has no page yet.
+    if (changes.open.length === 0 && assessment.level === "critical") return null;
+    const isShown = findings.some(mayBeOutage) || due.some(({ isPage }) => isPage);
+    clusters.set(clusterId, { open: changes.open, goneAtMs: isShown ? null : (last.goneAtMs ?? takenAt) });
+    return isQuiet() ? null : summarizeChanges(known, changes, assessment);
   };
 }
 
 /**
- * Lists the headlines of the problems that page. The desktop leaves out two: the outage of a cluster whose dependency has
- * its own alarm, and a suspicion that only this computer's connection supports, since a laptop often loses that.
+ * The desktop leaves out two pages: the outage of a cluster whose dependency has its own, and a suspicion that only this
+ * computer's connection supports, since a laptop often loses that. Other suspicions keep the level `unknown`, so that their
+ * confirmation is a new alert.
  */
-function listPages(assessment: Assessment, isMuted: (clusterId: string) => boolean): readonly Finding[] {
-  const suspected = findSuspectedOutageFinding(assessment.findings);
-  const hasOwnAlarm = (causeId: string | undefined): boolean => causeId !== undefined && !isMuted(causeId);
-  return listDueProblems(assessment)
-    .filter(({ alertLevel, root }) => alertLevel === "critical" && !hasOwnAlarm(findCausingClusterId(root)))
-    .map(({ headline }) => headline)
-    .filter(({ level }) => level === "critical" || suspected !== undefined);
-}
-
-/** Computes the next alarm state from a new assessment, and the notification to send, if any. */
-function computeNextAlarmState(
-  last: AlarmState | null,
+function toDesktopAlert(
+  { root, headline, alertLevel }: DueProblem,
   assessment: Assessment,
-  pages: readonly Finding[],
-): { readonly next: AlarmState | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
-  const { level, findings, nodes, takenAt } = assessment;
-  const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
-  const possibleOutage = findSuspectedOutageFinding(findings);
-  const codes = findings.filter((one) => one.level === "critical" || one === possibleOutage).map(({ code }) => code);
-  const seen = { codes, reached, clearedAt: null, improvedPollCount: 0 };
-  const severity = getAlarmSeverity(pages);
-  const isNew = last === null || takenAt - (last.clearedAt ?? takenAt) > newIncidentAfterMs;
-  const earlierCodes = isNew ? [] : last.notifiedCodes;
-  // Collect the critical findings that the user has not been notified of. A second fault in the same incident, such as
-  // two primaries after a failover, needs its own notification.
-  const newCodes = pages
-    .filter((one) => one.level === "critical" && !earlierCodes.includes(one.code))
-    .map(({ code }) => code);
-  if (severity !== null && (isNew || (severity === "critical" && (last.severity === "feared" || newCodes.length > 0))))
-    return { next: { severity, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: severity, newCodes };
-  if (last === null) return { next: null, kind: null };
-  if (severity !== null) return { next: { ...last, ...seen }, kind: null };
-  const isUnconfirmed = findings.some(
-    (one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)),
-  );
-  if (isUnconfirmed || level === "critical") return { next: { ...last, improvedPollCount: 0 }, kind: null };
-  // Count this poll as an improvement only if the cluster's health is known and no fewer hosts are reachable than
-  // before. Otherwise the problem may seem gone only because the host that reported it is unreachable.
-  const isBetter = level !== "unknown" && reached >= last.reached;
-  const improvedPollCount = isBetter ? last.improvedPollCount + 1 : 0;
-  if (improvedPollCount >= pollsToClearAlarm) return { next: null, kind: `${last.severity}-over` };
-  return { next: { ...last, clearedAt: last.clearedAt ?? takenAt, improvedPollCount }, kind: null };
+  isMuted: (clusterId: string) => boolean,
+): DesktopAlert {
+  const causeId = findCausingClusterId(root);
+  const hasOtherPage = causeId !== undefined && !isMuted(causeId);
+  const isBelieved = headline.level === "critical" || findSuspectedOutageFinding(assessment.findings) !== undefined;
+  const isPage = alertLevel === "critical" && isBelieved && !hasOtherPage;
+  return { ...identifyAlert(headline, headline.level, assessment), headline, isPage };
 }
 
-function getAlarmSeverity(pages: readonly Finding[]): AlarmSeverity | null {
-  if (pages.length === 0) return null;
-  return pages.some(({ level }) => level === "critical") ? "critical" : "feared";
+/**
+ * 1. Each new kind of critical finding is announced, such as two primaries after a failover.
+ * 2. A suspicion is announced only if nothing else has been.
+ * 3. The end is announced when the last alert has ended.
+ */
+function summarizeChanges(
+  known: readonly DesktopAlert[],
+  { open, fired }: AlertChanges<DesktopAlert>,
+  assessment: Assessment,
+): Alarm | null {
+  const listCritical = (alerts: readonly DesktopAlert[]): readonly string[] =>
+    alerts.filter(({ level }) => level === "critical").map(({ headline }) => headline.code);
+  const knownCodes = listCritical(known);
+  const newCodes = listCritical(fired.map(({ alert }) => alert)).filter((code) => !knownCodes.includes(code));
+  if (newCodes.length > 0) return { kind: "critical", assessment, newCodes };
+  if (known.length === 0) return fired.length > 0 ? { kind: "feared", assessment, newCodes } : null;
+  if (open.length > 0) return null;
+  return { kind: knownCodes.length > 0 ? "critical-over" : "feared-over", assessment, newCodes };
 }
 
 /**

@@ -16,7 +16,7 @@ import { nameExit } from "../../monitor/problems/events/findings";
 import { type FindingEpisodes, findRecurringForm, flappingWindowMs, identifyEpisode, rateEpisode } from "./flapping";
 import { describeRecovery } from "./next-step";
 import { formatPage } from "./page";
-import type { Alert } from "./state";
+import type { Alert, AlertIdentity } from "./state";
 import { formatCauseAndRepair, type AlertTranslator } from "./text";
 
 export interface AlertBasis {
@@ -57,25 +57,30 @@ function describeProblem(problem: DueProblem, poll: AlertBasis): Alert {
   return { ...describeFinding(problem.headline, problem.alertLevel, poll), remedy };
 }
 
+/** An alert keeps the identity of its symptom, so that a cause changes no route and sends no second alert. */
+export function identifyAlert(
+  finding: Finding,
+  level: Alert["level"],
+  { clusterId, findings }: Pick<Assessment, "clusterId" | "findings">,
+): AlertIdentity {
+  const [{ code, subject: resource } = finding] = listReplacedSymptoms(finding, findings);
+  const subject = formatAlertSubject(resource);
+  return { key: JSON.stringify([clusterId, code, subject, level]), code, subject, level, startedAt: finding.firstSeenAt };
+}
+
 function describeFinding(
   finding: Finding,
   level: Alert["level"],
   { cluster, assessment, translator }: AlertBasis,
 ): Omit<Alert, "remedy"> {
-  // An alert keeps the identity of its symptom, so that a cause changes no route and sends no second alert.
-  const [symptom = finding] = listReplacedSymptoms(finding, assessment.findings);
-  const subject = formatAlertSubject(symptom.subject);
+  const { clusterId } = cluster;
   return {
-    key: JSON.stringify([cluster.clusterId, symptom.code, subject, level]),
-    clusterId: cluster.clusterId,
+    ...identifyAlert(finding, level, { clusterId, findings: assessment.findings }),
+    clusterId,
     cluster: cluster.name,
     engine: cluster.engine,
     environment: cluster.environment ?? null,
-    code: symptom.code,
-    subject,
-    level,
     title: translator.format(getFindingMessage(finding, translator.has)),
-    startedAt: finding.firstSeenAt,
     incident: String(assessment.takenAt),
   };
 }

@@ -15,7 +15,7 @@ import { resolveSecrets, type SecretReaders } from "./secrets";
 import { alertServices } from "./services/registry";
 import type { DeliveryResult } from "./services/service";
 import { createAlertEvent, getChannelQueue, updateChannelQueue, type AlertEvent, type AlertState } from "./state";
-import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type PollResultForAlerting } from "./track";
+import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type PollResultForAlerting } from "./channels";
 import type { AlertTranslator } from "./text";
 
 export interface AlertDispatcherDeps extends SecretReaders {

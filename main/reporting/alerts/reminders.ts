@@ -6,7 +6,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { enqueueAlertEvent } from "./queue";
 import { type ActiveAlert, type Alert, type AlertEvent, type AlertState, createAlertEvent } from "./state";
 import type { AlertTranslator } from "./text";
-import { isClusterInChannelScope } from "./track";
+import { isClusterInChannelScope } from "./channels";
 
 export interface Concern {
   /** Empty if the concern is about Evenkeel itself. */

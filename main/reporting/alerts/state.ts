@@ -30,6 +30,8 @@ const alertSchema = z.object({
   incident: z.string().optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
+/** All that decides when an alert fires and ends. */
+export type AlertIdentity = Pick<Alert, "key" | "code" | "subject" | "level" | "startedAt">;
 
 const eventSchema = alertSchema.extend({
   id: z.string(),

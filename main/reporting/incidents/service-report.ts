@@ -1,6 +1,6 @@
 import type { AlertChannel, ReportSchedule, ReportedRisks, ScheduledReport } from "../../../contract/model/alerts";
 import { type TimeInterval, intervalsOverlap } from "../../../contract/model/history/event-history";
-import { isClusterInChannelScope } from "../alerts/track";
+import { isClusterInChannelScope } from "../alerts/channels";
 import { listHistoryProblems } from "./details";
 import { groupIncidents } from "./group";
 import { summarizeIncident } from "./summary";

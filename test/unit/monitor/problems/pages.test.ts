@@ -3,7 +3,7 @@ import { getFindingMessage } from "../../../../contract/logic/findings";
 import { alertChannelDefaults } from "../../../../contract/model/alerts";
 import { emptyAlertState } from "../../../../main/reporting/alerts/state";
 import { createAlertTranslator, formatAlertText } from "../../../../main/reporting/alerts/text";
-import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/track";
+import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/channels";
 import { findings as hdfsFindings } from "../../../../main/engines/hdfs/findings";
 import { buildProblems } from "../../../../main/monitor/problems/build";
 import { noCircumstances } from "../../../../main/monitor/problems/circumstances";

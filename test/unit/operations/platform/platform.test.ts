@@ -5,7 +5,7 @@ import { alertChannelDefaults } from "../../../../contract/model/alerts";
 import type { Assessment } from "../../../../contract/model/assessment";
 import type { Plan } from "../../../../contract/model/recovery";
 import { emptyAlertState } from "../../../../main/reporting/alerts/state";
-import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/track";
+import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/channels";
 import { catalogues } from "../../../../main/catalogue";
 import { findServiceFault } from "../../../../main/monitor/problems/service-fault";
 import { rebuildProblems } from "../../../../tools/record/evaluate-case";
