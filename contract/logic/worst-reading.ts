@@ -1,5 +1,6 @@
 // A finding about how clients fared has a new reading at every poll. The history keeps the worst.
 import type { Finding } from "../model/health";
+import { refusesClients } from "./service";
 import { hasFindingTrait } from "./traits";
 
 /** The facts that grow with the harm, and those that say what was measured. */
@@ -10,9 +11,26 @@ function getReading({ facts }: Finding): number {
   return readingFacts.map((name) => facts[name]).find((one) => typeof one === "number") ?? 0;
 }
 
-/** Gives a finding the measurement of a later poll, if that is worse. Its onset and its cause stay. */
+/** Gives a finding the figures of a later poll, if those are worse. Its onset and its cause stay. */
 export function keepWorstReading(finding: Finding, later: Finding): Finding {
-  if (!hasFindingTrait(finding, "measured") || getReading(later) <= getReading(finding)) return finding;
-  const measurement = Object.entries(later.facts).filter(([name]) => measurementFacts.includes(name));
-  return { ...finding, facts: { ...finding.facts, ...Object.fromEntries(measurement) } };
+  const worse = hasFindingTrait(finding, "measured")
+    ? listWorseMeasurement(finding, later)
+    : listLongerWaits(finding, later);
+  return worse.length === 0 ? finding : { ...finding, facts: { ...finding.facts, ...Object.fromEntries(worse) } };
+}
+
+type Fact = readonly [name: string, value: Finding["facts"][string]];
+
+function listWorseMeasurement(finding: Finding, later: Finding): readonly Fact[] {
+  if (getReading(later) <= getReading(finding)) return [];
+  return Object.entries(later.facts).filter(([name]) => measurementFacts.includes(name));
+}
+
+/** A finding that keeps clients waiting says for how long, which grows until it ends. A duration's name ends in its unit. */
+function listLongerWaits(finding: Finding, later: Finding): readonly Fact[] {
+  if (later.level === "watch" || !refusesClients(later)) return [];
+  return Object.entries(later.facts).filter(([name, value]) => {
+    const earlier = finding.facts[name];
+    return name.endsWith("Ms") && typeof value === "number" && typeof earlier === "number" && value > earlier;
+  });
 }

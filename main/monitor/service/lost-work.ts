@@ -91,9 +91,23 @@ export function noteWork(before: WorkMemory, poll: WorkPoll): WorkMemory {
 
   const rated = rateWork(work, memory.usual);
   if (isStall(rated, memory, poll)) return { ...memory, pending: null, last: null, ended: dateStall(rated) };
-  const judged =
-    rated.share > lostShare || poll.isSlow ? noteServed(memory, rated, poll) : noteLost(memory, rated, poll);
+  const isServed = rated.share > lostShare || isOnlySlow(rated, memory, poll);
+  const judged = isServed ? noteServed(memory, rated, poll) : noteLost(memory, rated, poll);
   return { ...judged, pending: null, last: rated, lastLeaders: poll.leaders };
+}
+
+/**
+ * Slowness accounts for little work only if no fault does. Requests that wait behind a fault, such as a lock, look merely slow
+ * at first, because their time is averaged with those that finished before it.
+ */
+function isOnlySlow(work: RatedWork, memory: WorkMemory, { isSlow, findings }: WorkPoll): boolean {
+  if (!isSlow) return false;
+  const gap = memory.gap ?? openGap(memory, work);
+  return !findings.some((one) => one.level !== "watch" && !hasFindingTrait(one, "measured") && accountsFor(one, gap));
+}
+
+function openGap({ last }: WorkMemory, work: RatedWork): Gap {
+  return { ...dateStart(last, work), explainedAtMs: null, faults: [], successor: null };
 }
 
 /** A hung server cannot be read. Its next reading spans the hang, and shows whether it has worked meanwhile. */
@@ -120,7 +134,7 @@ function noteServed(memory: WorkMemory, work: RatedWork, { leaders }: WorkPoll):
 }
 
 function noteLost(memory: WorkMemory, work: RatedWork, poll: WorkPoll): WorkMemory {
-  const gap = memory.gap ?? { ...dateStart(memory.last, work), explainedAtMs: null, faults: [], successor: null };
+  const gap = memory.gap ?? openGap(memory, work);
   const recent = memory.outage !== null && memory.outage.atMs >= gap.fromMs - noticeMs.fault ? memory.outage : null;
   const faults = poll.findings.filter((one) => accountsFor(one, gap));
   const followsOutage = memory.gap === null && recent?.findings.some((one) => accountsFor(one, gap)) === true;

@@ -7,7 +7,10 @@ const pollMs = 5_000;
 const find = (code, level, more) => ({ code, level, subject: { kind: "cluster" }, facts: {}, ...more });
 const noPrimary = find("db/NoPrimary", "critical", { consequences: ["clients-refused now"], traits: ["interruption"] });
 const full = find("db/ConnectionsUsedUp", "degraded", { consequences: ["some-clients-refused now"] });
-const failing = find("assess/RequestsFailing", "degraded", { consequences: ["some-clients-refused now"] });
+const failing = find("assess/RequestsFailing", "degraded", {
+  consequences: ["some-clients-refused now"],
+  traits: ["measured"],
+});
 
 /** Polls a leader and its replica every five seconds. The first minute has 20 requests a second, of which 5 write. */
 function watch(calm = () => ({})) {
