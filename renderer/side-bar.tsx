@@ -12,6 +12,7 @@ import {
 } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import { listStatusCaveats } from "../contract/logic/statements/status-caveats";
+import { getStandingSinceMs } from "../contract/logic/findings";
 import type { ClusterSummary } from "../contract/model/assessment";
 import { modifierKeyLabel } from "./search/modifier-key";
 import { useLastDesktopNotificationResult } from "./state/notification-result";
@@ -167,7 +168,8 @@ function ClusterLinkButton({
   const { t } = useTranslator();
   const level = useCurrentHealthLevel(cluster);
   const [caveat] = level === "ok" ? listStatusCaveats(cluster.status) : [];
-  const since = useIsPollDataStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
+  const { worstFinding } = cluster;
+  const since = useIsPollDataStale(cluster) || worstFinding === null ? undefined : getStandingSinceMs(worstFinding);
   return (
     <button
       type="button"

@@ -8,6 +8,11 @@ export function identifyFinding({ code, subject }: FindingIdentity): string {
   return JSON.stringify([code, subject]);
 }
 
+/** Returns the start to show. Nobody may have watched all of the time since, so no hold counts from it. */
+export function getStandingSinceMs({ firstSeenAt, standingSince }: Finding): number {
+  return standingSince ?? firstSeenAt;
+}
+
 export function isSameFinding(one: FindingIdentity, other: FindingIdentity): boolean {
   return one.code === other.code && isSameSubject(one.subject, other.subject);
 }

@@ -97,8 +97,10 @@ export const findingSchema = z.object({
   /** Says which limit gave the finding its level, if users can change that limit. */
   threshold: messageSchema.optional(),
   evidence: z.array(evidenceIdSchema),
-  /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
+  /** Since when this process has seen the finding in every poll, by this computer's clock. Holds and rules count from here. */
   firstSeenAt: z.number(),
+  /** Set if it stood before Evenkeel was last started. It is only shown; read it with `getStandingSinceMs`. */
+  standingSince: z.number().optional(),
   /** For a finding that opens and ends later than clients feel it. The record of service takes these times instead. */
   felt: feltTimeSchema.optional(),
   /** The finding whose symptom this is, or null for the root of a problem. Absent until the problems are built. */

@@ -84,8 +84,9 @@ export function startProblemBuilder(deps: ProblemDeps): ProblemBuilder {
     const built = buildProblems(poll, circumstances, followed.memory);
     followed.memory = built.memory;
 
-    const assessment = deps.investigate(built.assessment);
-    if (!deps.isWatching) return assessment;
+    const investigated = deps.investigate(built.assessment);
+    if (!deps.isWatching) return investigated;
+    const assessment = followed.events.noteStanding(investigated);
     if (isConclusive(assessment)) followed.events.noteDue(listDueProblems(assessment));
     followed.backups.notePoll(cluster, assessment);
     return assessment;

@@ -1,7 +1,12 @@
 // The desktop's notifications. They follow the same alerts as a channel does, and sum them up for each cluster.
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { findSuspectedOutageFinding, getFindingMessage, listRootCauseFindings, mayBeOutage } from "../../../contract/logic/findings";
+import {
+  findSuspectedOutageFinding,
+  getFindingMessage,
+  listRootCauseFindings,
+  mayBeOutage,
+} from "../../../contract/logic/findings";
 import { findCausingClusterId } from "../../../contract/logic/platform";
 import type { Finding } from "../../../contract/model/health";
 import type { Preferences } from "../../../contract/model/preferences";

@@ -141,4 +141,3 @@ function describeResolution(alert: ActiveAlert, { assessment, translator }: Poll
   const code = isServed(judgeService(assessment)) ? "alerts/resolved.served" : "alerts/resolved.changed";
   return translator.format(createMessage(code, { nodes: stillLost.join(", ") }));
 }
-

@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import {
   getFindingMessage,
   getShortFindingMessage,
+  getStandingSinceMs,
   isCrash,
   listCompanions,
   listReplacedSymptoms,
@@ -65,7 +66,13 @@ export function identifyAlert(
 ): AlertIdentity {
   const [{ code, subject: resource } = finding] = listReplacedSymptoms(finding, findings);
   const subject = formatAlertSubject(resource);
-  return { key: JSON.stringify([clusterId, code, subject, level]), code, subject, level, startedAt: finding.firstSeenAt };
+  return {
+    key: JSON.stringify([clusterId, code, subject, level]),
+    code,
+    subject,
+    level,
+    startedAt: getStandingSinceMs(finding),
+  };
 }
 
 function describeFinding(

@@ -9,12 +9,13 @@ import {
   selectBestCauses,
 } from "../../../contract/logic/diagnoses";
 import {
-  isProbablyDown,
   failsToStart,
   findRejectedLogin,
   getDismissalCode,
   getFindingMessage,
   getShortFindingMessage,
+  getStandingSinceMs,
+  isProbablyDown,
   isServerFailure,
 } from "../../../contract/logic/findings";
 import { describeClients } from "../../../contract/logic/problems";
@@ -35,7 +36,8 @@ const maxServers = 4;
 const exitCauseCodes = ["logs/exit.killed", "logs/exit.out-of-memory", "investigate/shut-down"];
 
 export function formatPage(problem: DueProblem, assessment: Assessment, translator: AlertTranslator): string {
-  const { headline, startedAt } = problem;
+  const { headline } = problem;
+  const startedAt = Math.min(problem.startedAt, getStandingSinceMs(headline));
   const causes = listCauses(problem, assessment);
   const format = (messages: readonly Message[]): string[] => messages.map((one) => translator.format(one));
   const news = omitCauses(causes, exitCauseCodes);

@@ -112,7 +112,10 @@ function listOutageSequels(open: readonly AlertIdentity[], assessment: Assessmen
  * Returns true if the problem behind an alert is confirmed to be gone. A finding that disappeared only because its
  * hosts became unreachable or entered maintenance does not count as gone.
  */
-export function hasCleared(alert: Omit<Tracked<AlertIdentity>, "channels" | "clearPolls">, assessment: Assessment): boolean {
+export function hasCleared(
+  alert: Omit<Tracked<AlertIdentity>, "channels" | "clearPolls">,
+  assessment: Assessment,
+): boolean {
   const isSame = (finding: Finding): boolean => isAbout(alert, finding);
   if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;
   const unreachable = listUnreachableHosts(assessment);

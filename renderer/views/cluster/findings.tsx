@@ -9,16 +9,17 @@ import {
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
-  isThingsToCheck,
   failoverUnfinishedCode,
-  getProblemLevel,
-  isProbablyDown,
-  listConsequentFindingsChronologically,
-  listDownMembers,
   getFindingCause,
   getFindingMessage,
-  inMaintenanceCode,
+  getProblemLevel,
   getShortFindingMessage,
+  getStandingSinceMs,
+  inMaintenanceCode,
+  isProbablyDown,
+  isThingsToCheck,
+  listConsequentFindingsChronologically,
+  listDownMembers,
 } from "../../../contract/logic/findings";
 import { describeLostLeader } from "../../../contract/logic/statements/leadership";
 import { explainCandidate } from "../../../contract/logic/failover-choice";
@@ -223,7 +224,7 @@ function FindingTitle({ finding }: { readonly finding: Finding }): ReactElement 
   return (
     <h2 className="finding-title">
       <span>{headline}</span>
-      {rest !== "" && <span className="detail">{rest}</span>} <FindingAge sinceMs={finding.firstSeenAt} />
+      {rest !== "" && <span className="detail">{rest}</span>} <FindingAge sinceMs={getStandingSinceMs(finding)} />
     </h2>
   );
 }
@@ -320,7 +321,7 @@ function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): Re
             {at > 0 && <IconArrowRight size={14} className="dim" aria-hidden />}
             <span title={translateMessage(getFindingMessage(one, has))}>
               <span className="dim">
-                <Timestamp atMs={one.firstSeenAt} />
+                <Timestamp atMs={getStandingSinceMs(one)} />
               </span>{" "}
               {translateMessage(getShortFindingMessage(one, has))}{" "}
               {others > 0 && <span className="dim">{t("ui/alike", { count: others })}</span>}
@@ -470,7 +471,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
     ({ objections }) => objections.length === 0,
   );
   const requested = action?.target == null ? null : { action: action.action, target: action.target };
-  const age = useElapsedTimeText(finding.firstSeenAt);
+  const age = useElapsedTimeText(getStandingSinceMs(finding));
   const level = getProblemLevel(finding, findings);
   const diagnosis = getDiagnosis(finding, findings);
   const isNow = useHistoricalViewTime().atMs === undefined && !assessment.isOld;

@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import { memo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { getFindingMessage, isSideEffect } from "../../../contract/logic/findings";
+import { getFindingMessage, getStandingSinceMs, isSideEffect } from "../../../contract/logic/findings";
 import { isStoppedOnPurpose } from "../../../contract/logic/platform";
 import type { Environment } from "../../../contract/model/inventory";
 import { environments } from "../../../contract/model/choices";
@@ -262,7 +262,7 @@ function ClusterStatusCell({
       <span className="two-lines told" data-level={worstFinding.level} style={{ fontWeight: 500 }} title={text}>
         {text}
       </span>
-      <FindingAge atMs={worstFinding.firstSeenAt} />
+      <FindingAge atMs={getStandingSinceMs(worstFinding)} />
       <SuggestedActionButton cluster={cluster} />
     </span>
   );

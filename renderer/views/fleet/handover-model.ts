@@ -1,4 +1,5 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
+import { getStandingSinceMs } from "../../../contract/logic/findings";
 import type { IncidentSummary } from "../../../contract/model/history/incident";
 import type { Note } from "../../../contract/model/note";
 import type { RunRecord } from "../../../contract/model/recovery";
@@ -51,6 +52,6 @@ function listStandingProblems({ fleet, incidents }: HandoverSources): readonly H
   return fleet.flatMap((cluster): HandoverEntry[] => {
     const { clusterId, worstFinding } = cluster;
     if (worstFinding === null || worstFinding.level === "watch" || covered.has(clusterId)) return [];
-    return [{ kind: "problem", key: clusterId, atMs: worstFinding.firstSeenAt, cluster }];
+    return [{ kind: "problem", key: clusterId, atMs: getStandingSinceMs(worstFinding), cluster }];
   });
 }

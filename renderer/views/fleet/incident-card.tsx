@@ -2,7 +2,12 @@ import { Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { isProbablyDown, getFindingMessage, getShortFindingMessage } from "../../../contract/logic/findings";
+import {
+  getFindingMessage,
+  getShortFindingMessage,
+  getStandingSinceMs,
+  isProbablyDown,
+} from "../../../contract/logic/findings";
 import type { Finding } from "../../../contract/model/health";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
@@ -39,7 +44,7 @@ export const IncidentCard = memo(function IncidentCard({
         {worstFinding !== null && (
           <p className="strong" style={{ marginTop: 2 }}>
             {translateMessage(getFindingMessage(worstFinding, has))}{" "}
-            {isOld ? <DataAge {...cluster} /> : <IncidentAge sinceMs={worstFinding.firstSeenAt} />}
+            {isOld ? <DataAge {...cluster} /> : <IncidentAge sinceMs={getStandingSinceMs(worstFinding)} />}
           </p>
         )}
         {worstFinding?.reason !== undefined && isProbablyDown(worstFinding) && (

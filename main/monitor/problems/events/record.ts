@@ -86,6 +86,9 @@ const lossSchema = z.object({
 });
 export type Loss = z.infer<typeof lossSchema>;
 
+const standingSchema = z.object({ key: z.string(), sinceMs: z.number() });
+export type StandingFinding = z.infer<typeof standingSchema>;
+
 export const eventRecordSchema = z.object({
   servers: z.array(sightingSchema),
   /** The last exit of each server. */
@@ -97,6 +100,8 @@ export const eventRecordSchema = z.object({
   losses: z.array(lossSchema),
   /** The readers that are still behind deleted data, with the loss that stands for it, also once that is accepted. */
   gaps: z.array(z.object({ reader: z.string(), code: z.string(), seenAtMs: z.number() })).optional(),
+  /** The findings of the last poll that was watched, by identity. */
+  standing: z.array(standingSchema).optional(),
 });
 export type EventRecord = z.infer<typeof eventRecordSchema>;
 

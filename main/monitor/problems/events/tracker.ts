@@ -12,6 +12,7 @@ import { judgeExit } from "./judge-exit";
 import { noteLosses, noteLostWrites } from "./losses";
 import { readExitEvidence, type ExitReaderDeps } from "./read-exit";
 import { emptyEventRecord, eventRecordSchema, type EventRecord, type ServerExit } from "./record";
+import { followStanding } from "./standing";
 import { noteUnreadData } from "./unread";
 
 export interface EventStore {
@@ -32,6 +33,8 @@ type Work = Pick<Circumstances, "runs" | "windows" | "acceptances">;
 export interface EventTracker {
   notePoll(cluster: Cluster, assessment: Assessment, readings: ServerReadings, work: Work): Promise<EventRecord>;
   noteDue(problems: readonly DueProblem[]): void;
+  /** Returns the assessment with the starts of the findings that stood before Evenkeel was started. */
+  noteStanding(assessment: Assessment): Assessment;
 }
 
 /** How long a poll waits for the log, so that a slow disk delays no failover. A command that polls once has no next poll. */
@@ -41,6 +44,7 @@ const maxPendingMs = 5_000;
 
 export function createEventTracker(deps: TrackerDeps, clusterId: string): EventTracker {
   let record = eventRecordSchema.safeParse(deps.eventRecords.find(clusterId)).data ?? emptyEventRecord;
+  const ages = followStanding(record.standing ?? []);
   const reads = new Map<string, Promise<unknown>>();
 
   async function readKind(cluster: Cluster, assessment: Assessment, exit: ServerExit): Promise<void> {
@@ -91,6 +95,14 @@ export function createEventTracker(deps: TrackerDeps, clusterId: string): EventT
       const before = record;
       record = noteReported(record, problems);
       if (record !== before) save();
+    },
+    noteStanding: (polled) => {
+      const { assessment, standing } = ages.note(polled);
+      if (standing.length > 0 || (record.standing ?? []).length > 0) {
+        record = { ...record, standing };
+        save();
+      }
+      return assessment;
     },
   };
 }

@@ -1,5 +1,10 @@
 // What is wrong now or would go wrong, each with what to do.
-import { getShortFindingMessage, getShownLevel, listRootCauseFindings } from "../../../../contract/logic/findings";
+import {
+  getShortFindingMessage,
+  getShownLevel,
+  getStandingSinceMs,
+  listRootCauseFindings,
+} from "../../../../contract/logic/findings";
 import { compareSeverity } from "../../../../contract/logic/level";
 import { type RankedFix, listProtectedClusters, rankFixes } from "../../../../contract/logic/readiness";
 import { selectTopSuggestedActions } from "../../../../contract/logic/suggested-actions";
@@ -100,8 +105,10 @@ function describeSince(
   const isSame = ({ code, subject }: Finding): boolean =>
     code === finding.code && JSON.stringify(subject) === JSON.stringify(finding.subject);
   const recorded = period.others.find((one) => one.end === "lasts" && isSame(one.finding));
-  if (recorded === undefined && generatedAt - finding.firstSeenAt < 5 * 60_000) return "";
-  return translate("report/risk.since", { when: moment(Math.min(finding.firstSeenAt, recorded?.fromMs ?? Infinity)) });
+  if (recorded === undefined && generatedAt - getStandingSinceMs(finding) < 5 * 60_000) return "";
+  return translate("report/risk.since", {
+    when: moment(Math.min(getStandingSinceMs(finding), recorded?.fromMs ?? Infinity)),
+  });
 }
 
 function advise({ act, remedy, translate }: ReportFormatter, { assessment }: Report, finding: Finding): string {

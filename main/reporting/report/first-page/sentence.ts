@@ -2,6 +2,7 @@
 import {
   getAlarmLevel,
   getServiceLevel,
+  getStandingSinceMs,
   listRootCauseFindings,
   strandedWritesCode,
 } from "../../../../contract/logic/findings";
@@ -47,7 +48,7 @@ function describeAlarm({ translate, finding, length, moment }: ReportFormatter, 
   const earlier = incidents.filter((one) => one !== current && isOutage(one));
   const confirmed = current === undefined ? "report/sentence.critical-first-seen" : "report/sentence.critical";
   const now = translate(worst.level === "critical" ? confirmed : "report/sentence.probably-down", {
-    when: moment(current?.fromMs ?? worst.firstSeenAt),
+    when: moment(current?.fromMs ?? getStandingSinceMs(worst)),
     what: finding(worst),
   });
   if (earlier.length === 0) return [now];

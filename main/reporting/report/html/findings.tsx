@@ -1,9 +1,10 @@
 import { Fragment, type ReactElement, type ReactNode } from "react";
 import { getDiagnosis, isProved, listCauseRepairs } from "../../../../contract/logic/diagnoses";
 import {
-  isThingsToCheck,
   getFindingCause,
   getFindingMessage,
+  getStandingSinceMs,
+  isThingsToCheck,
   listConsequentFindingsChronologically,
   listRootCauseFindings,
 } from "../../../../contract/logic/findings";
@@ -43,7 +44,7 @@ function RootFinding({ finding, all }: FindingProps): ReactElement {
       <div>
         <b>{formatter.finding(finding)}</b>{" "}
         <span className="small">
-          {formatter.translate("report/since", { since: formatter.moment(finding.firstSeenAt) })}
+          {formatter.translate("report/since", { since: formatter.moment(getStandingSinceMs(finding)) })}
         </span>
         <Problem message={finding.reason} />
         {cause !== null && (
