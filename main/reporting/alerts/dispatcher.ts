@@ -9,7 +9,7 @@ import type {
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { type FindingEpisodes, updateEpisodes } from "./flapping";
-import { enqueueAlertEvent, recordDelivery, selectNextAlertBatch } from "./queue";
+import { enqueueAlertEvent, recordDelivery, selectNextAlertBatch, type OthersCheck } from "./queue";
 import { type Concern, getConcernKey, updateReminders } from "./reminders";
 import { resolveSecrets, type SecretReaders } from "./secrets";
 import { alertServices } from "./services/registry";
@@ -17,6 +17,7 @@ import type { DeliveryResult } from "./services/service";
 import { createAlertEvent, getChannelQueue, updateChannelQueue, type AlertEvent, type AlertState } from "./state";
 import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type PollResultForAlerting } from "./channels";
 import type { AlertTranslator } from "./text";
+import { isHealthyLevel } from "../../monitor/poll/poll-cycle";
 
 export interface AlertDispatcherDeps extends SecretReaders {
   readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };
@@ -84,6 +85,8 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
   let concernTimes = new Map<string, number>();
   const endedByChannel = new Map<string, readonly AlertEvent[]>();
   const repeatedAt = new Map<string, number>();
+  /** The time of each cluster's last poll, or 0 unless that found it healthy. */
+  const healthyTimes = new Map<string, number>();
   const readState = (): AlertState => state ?? deps.stored.read();
 
   function updateState(update: (before: AlertState) => AlertState): void {
@@ -166,9 +169,15 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
     });
   }
 
+  const areOthersHealthy: OthersCheck = ({ clusterId, startedAt }) =>
+    deps
+      .readClusters()
+      .every((one) => one.clusterId === clusterId || (healthyTimes.get(one.clusterId) ?? 0) > startedAt);
+
   async function sendNextBatch(channel: AlertChannel): Promise<void> {
     const service = alertServices[channel.kind];
-    const batch = selectNextAlertBatch(getChannelQueue(readState(), channel.name), service, deps.nowMs());
+    const queue = getChannelQueue(readState(), channel.name);
+    const batch = selectNextAlertBatch(queue, service, deps.nowMs(), areOthersHealthy);
     const events = batch.length > 0 ? batch : listRepeats(channel, deps.nowMs());
     if (events.length === 0) return;
     const before = readStatus(channel);
@@ -178,7 +187,7 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
       ...batch.filter(({ type }) => type === "resolved" || type === "withdrawn"),
     ]);
     updateState((now) =>
-      updateChannelQueue(now, channel.name, (queue) => recordDelivery(queue, batch, delivery, service, deps.nowMs())),
+      updateChannelQueue(now, channel.name, (own) => recordDelivery(own, batch, delivery, service, deps.nowMs())),
     );
     const after = readStatus(channel);
     if (!isDeepStrictEqual([before.failure?.reason, before.dropped], [after.failure?.reason, after.dropped]))
@@ -196,6 +205,7 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
   return {
     notePoll: (poll) => {
       const { clusterId } = poll.cluster;
+      healthyTimes.set(clusterId, isHealthyLevel(poll.assessment.level) ? poll.assessment.takenAt : 0);
       if (!deps.isRecovering(clusterId))
         episodes.set(clusterId, updateEpisodes(episodes.get(clusterId) ?? [], poll.assessment));
       const flapping = (episodes.get(clusterId) ?? []).filter(({ isFlapping }) => isFlapping);

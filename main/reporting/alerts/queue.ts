@@ -44,8 +44,22 @@ export function reviseQueuedRemedies(state: AlertState, current: readonly Alert[
   return { ...state, active, queues };
 }
 
+/** Returns true if every other cluster has been found healthy since the event's problem began. */
+export type OthersCheck = (event: AlertEvent) => boolean;
+
+/** An outage that took long to confirm need not wait for other alerts, if no other cluster is affected. */
+function standsAlone(event: AlertEvent, areOthersHealthy: OthersCheck): boolean {
+  const { type, level, at, startedAt } = event;
+  return type === "firing" && level === "critical" && at - startedAt >= mergeWindowMs && areOthersHealthy(event);
+}
+
 /** Returns the events for the next message, or an empty list if no message is due yet. */
-export function selectNextAlertBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
+export function selectNextAlertBatch(
+  queue: ChannelQueue,
+  service: AlertService,
+  nowMs: number,
+  areOthersHealthy: OthersCheck,
+): readonly AlertEvent[] {
   // Events that wait for a deferred recipient must not hold up new ones.
   const fresh = queue.events.filter(({ recipients }) => recipients === undefined);
   const [first] = queue.events;
@@ -59,12 +73,18 @@ export function selectNextAlertBatch(queue: ChannelQueue, service: AlertService,
   // A report is a message of its own.
   const reportAt = queue.events.findIndex(({ report }) => report !== undefined);
   if (reportAt === 0) return [first];
-  if (reportAt > 0) return selectNextAlertBatch({ ...queue, events: queue.events.slice(0, reportAt) }, service, nowMs);
+  if (reportAt > 0)
+    return selectNextAlertBatch(
+      { ...queue, events: queue.events.slice(0, reportAt) },
+      service,
+      nowMs,
+      areOthersHealthy,
+    );
   if (queue.retriedCount > 0) return queue.events.slice(0, queue.retriedCount);
   // Send a notification about an automatic recovery at once, without waiting to batch it with other alerts, so that the
   // operator has time to cancel the recovery.
   const isUrgent = queue.events.some(({ type, code }) => type === "recovery" || code === "team/Countdown");
-  if (!isUrgent && isWaiting(first.at + mergeWindowMs)) return [];
+  if (!isUrgent && isWaiting(first.at + mergeWindowMs) && !standsAlone(first, areOthersHealthy)) return [];
   return queue.events.slice(0, service.countBatch(queue.events));
 }
 

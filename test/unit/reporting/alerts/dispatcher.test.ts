@@ -92,6 +92,20 @@ describe("an alert", () => {
     expect(listTypes(receiver)).toEqual(["firing", "resolved"]);
   });
 
+  it.each([
+    ["is sent at once if it took long to confirm, and the other cluster is healthy", 10_000, null, 1],
+    ["waits for others if the other cluster is in trouble too", 10_000, "unknown", 0],
+    ["waits for others if it has only just begun", 1_000, null, 0],
+  ])("%s", async (_what, ageMs, otherLevel, count) => {
+    const receiver = await startReceiver();
+    const world = openWorld({ url: receiver.url }, [makeCluster("db"), makeCluster("cache")]);
+    const { findings } = buildFindingAssessment(world.nowMs, "critical");
+    world.poll(otherLevel, { cluster: world.clusters[1] });
+    world.poll("critical", { findings: findings.map((one) => ({ ...one, firstSeenAt: world.nowMs - ageMs })) });
+    await world.pass(1);
+    expect(receiver.requests).toHaveLength(count);
+  });
+
   it("does not resolve when its hosts stop responding, when it becomes unconfirmed, or during maintenance", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
