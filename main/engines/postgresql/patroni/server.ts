@@ -14,9 +14,10 @@ import { commitWaitCountSql } from "../server/stalls";
 import { buildReadCommandLineScript } from "../../shared/control/portable-shell";
 import type { TransactionCounter } from "../server/transaction-rate";
 import { requestColumnsSql, requestSumsSql } from "../server/activity/counters";
+import { replayLagSql, type ReplayTiming } from "../server/replay-lag";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
-export interface ServerState extends TransactionCounter, BufferCacheCounters, PostgresqlHealthStats {
+export interface ServerState extends TransactionCounter, BufferCacheCounters, PostgresqlHealthStats, ReplayTiming {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
@@ -24,8 +25,6 @@ export interface ServerState extends TransactionCounter, BufferCacheCounters, Po
   readonly receiverIdleMs: number | null;
   /** Whether recovery_min_apply_delay is set. Before PostgreSQL 12 it shows only while it holds a commit back, and is null otherwise. */
   readonly isDelayed: boolean | null;
-  /** True while that delay holds a commit back. False also if the role may not see other sessions. */
-  readonly awaitsDelay: boolean;
   /** The number of statements older than three seconds that wait for a synchronous replica. Null if not visible. */
   readonly commitWaitCount: number | null;
   /** The WAL position that each replica has reported as flushed, by its name. Empty if the positions are not visible. */
@@ -54,6 +53,8 @@ export const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  (SELECT round(extract(epoch FROM clock_timestamp() - last_msg_receipt_time) * 1000) FROM pg_stat_wal_receiver
   WHERE status = 'streaming') AS receiver_silent_ms, a.commit_waits,
  current_setting('recovery_min_apply_delay', true) AS apply_delay, a.delay_waits,
+ round(extract(epoch FROM current_setting('recovery_min_apply_delay', true)::interval) * 1000) AS delay_ms,
+ (SELECT ${replayLagSql} FROM pg_stat_wal_receiver r) AS replay_lag_ms,
  (SELECT json_object_agg(application_name, flush_lsn - '0/0' ORDER BY flush_lsn) FROM pg_stat_replication
   WHERE flush_lsn IS NOT NULL) AS acknowledged,
  a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.idle_in_transaction_ms, d.hit_blocks, d.read_blocks, d.transactions, ${requestColumnsSql},
@@ -87,6 +88,8 @@ export function parseServerState(text: string): ServerState {
     receiverIdleMs: readOptional("receiver_silent_ms"),
     isDelayed: awaitsDelay || (applyDelay === null ? null : applyDelay !== "0"),
     awaitsDelay,
+    delayMs: readOptional("delay_ms") ?? 0,
+    lagMs: readOptional("replay_lag_ms"),
     commitWaitCount: readOptional("commit_waits"),
     acknowledgedBytes: parseAcknowledgedBytes(row.has("acknowledged") ? row.textOrNull("acknowledged") : null),
     activity:

@@ -23,6 +23,7 @@ import { type ServerSetup, buildServerSetup } from "../server/successor";
 import { measureTransactionRate } from "../server/transaction-rate";
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { ActivityReadings } from "../server/activity/record";
+import { hasReplayStalled, measureOverdueReplayMs } from "../server/replay-lag";
 
 /**
  * The state of a Patroni member. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts writes
@@ -48,6 +49,8 @@ export interface PatroniMember extends ReplicationSlotDiskUsage {
   readonly server: Reading<ServerState>;
   /** The state of the server in the previous poll, or null if it was not read. */
   readonly previousServer: ServerState | null;
+  /** How far replay is known to be behind, beyond any apply delay. It takes two polls and a PostgreSQL login. */
+  readonly overdueReplayMs: number;
   readonly unlogged: Reading<readonly string[]>;
   readonly parameters: Reading<ServerParameters>;
   readonly hbaRules: Reading<readonly HbaRule[]>;
@@ -123,6 +126,7 @@ export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot 
         previous?.blockedSessions,
         readings.blockedSessions,
       ),
+      overdueReplayMs: previous === undefined ? 0 : measureOverdueMs(previous, readings),
       hungCommitCount: previous === undefined ? 0 : countHungCommits(previous, readings),
       slotGrowth: previous === undefined ? new Map() : computeSlotGrowth(previous.slotsEachMinute, readings.slots),
       keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
@@ -178,6 +182,12 @@ function chooseClusterView(all: readonly Readings[]): PatroniClusterView | null 
 
 export function getLeaderName(view: PatroniClusterView): string | null {
   return view.members.find(({ role }) => role === "leader" || role === "standby_leader")?.name ?? null;
+}
+
+function measureOverdueMs(before: Readings["readings"], { status, server }: Readings["readings"]): number {
+  if (before.status.kind !== "value" || status.kind !== "value" || server.kind !== "value") return 0;
+  const isStalled = hasReplayStalled(before.status.value.receivedBytes, status.value.replayedBytes);
+  return measureOverdueReplayMs(server.value, isStalled);
 }
 
 function isAcceptingWrites({ server, status, postmaster }: Readings["readings"]): boolean | null {

@@ -27,6 +27,7 @@ import { type LastLeader, recallIfLedLast } from "../../shared/safety/last-leade
 import { measureTransactionRate } from "../server/transaction-rate";
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { ActivityReadings } from "../server/activity/record";
+import { hasReplayStalled } from "../server/replay-lag";
 
 /** A server's current role, or the reason why it is not serving. */
 export type PostgresqlMemberState =
@@ -239,11 +240,9 @@ function computeMemberState(
   return classifyUnresponsiveMember("postgresql", member, state.reason, livenessSignals);
 }
 
-/** Returns true if WAL that had been received by the previous poll has still not been replayed. */
 function isReplayStalled(before: Reading<ServerState>, now: Reading<ServerState>): boolean {
   if (before.kind !== "value" || now.kind !== "value") return false;
-  const [had, replayed] = [before.value.receiveBytes, now.value.replayBytes];
-  return had !== null && replayed !== null && replayed < had;
+  return hasReplayStalled(before.value.receiveBytes, now.value.replayBytes);
 }
 
 function countHungCommits(before: Reading<ServerState>, now: Reading<ServerState>): number | null {

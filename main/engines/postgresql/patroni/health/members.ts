@@ -226,15 +226,17 @@ export const memberFindings = {
     level: "watch",
     kind: "data",
     traits: ["backup-effect", "run-effect"],
-    thresholds: ["wal-lag"],
+    thresholds: ["replay-lag", "wal-lag"],
     consequences: [],
     checks: [checkHolder(topology, "replay-conflict")],
     find: createMemberRule((member, { settings }) => {
-      const { memberState } = member;
-      const bytes =
-        isReplayingWal(memberState) && isDelayed(member) !== true ? getReplayLagBytes(memberState.status) : null;
-      if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
-      return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
+      const { memberState, overdueReplayMs } = member;
+      const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
+      if (bytes === null) return null;
+      const late = { facts: { notReplayedBytes: bytes }, measured: { "replay-lag": overdueReplayMs } };
+      // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
+      if (isDelayed(member) === true || settings === null || bytes <= settings.allowedLagBytes) return late;
+      return { ...late, level: "watch", measured: { ...late.measured, "wal-lag": bytes } };
     }),
   },
 } satisfies FindingGroup<"patroni", PatroniSnapshot>;

@@ -25,6 +25,7 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { toAffectedMember } from "./subjects";
+import { measureOverdueReplayMs } from "../../server/replay-lag";
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
 export const replicationFindings = {
@@ -159,7 +160,8 @@ export const replicationFindings = {
     find: (snapshot) =>
       listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const bytes = getReplayLagBytes(server);
-        const lateMs = getExcessReplayLagMs(server);
+        const { replay, isReplayStalled } = server;
+        const lateMs = replay.kind === "value" ? measureOverdueReplayMs(replay.value, isReplayStalled) : 0;
         // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
         const measured = { "replay-lag": lateMs, ...(!isDelayedStandby(server) && { "wal-lag": bytes }) };
         return [
@@ -237,15 +239,6 @@ function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
   if (memberState.kind !== "standby") return 0;
   const { receiveBytes, replayBytes } = memberState.state;
   return receiveBytes === null || replayBytes === null ? 0 : Math.max(0, receiveBytes - replayBytes);
-}
-
-/**
- * Returns the replay lag in milliseconds, minus recovery_min_apply_delay. Returns 0 if the standby has replayed all the
- * WAL that it had received by the previous poll. Without that exception an idle cluster would appear to lag, because
- * lag is measured as the age of the last replayed transaction.
- */
-function getExcessReplayLagMs({ replay, isReplayStalled }: PostgresServerSnapshot): number {
-  return replay.kind !== "value" || !isReplayStalled ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;
 }
 
 /** A standby starts its WAL receiver only when it has replayed the WAL that it holds, which takes up to its apply delay. */

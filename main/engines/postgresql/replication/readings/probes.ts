@@ -54,6 +54,7 @@ import { createHaManagersProbe } from "../../../shared/safety/other-managers";
 import { standbyLimitSettings } from "../../server/parameters";
 import { requestColumnsSql, requestSumsSql } from "../../server/activity/counters";
 import { createActivityProbes, type ActivityProbes } from "../../server/activity/record";
+import { replayLagSql, type ReplayTiming } from "../../server/replay-lag";
 
 /** Session statistics for all roles, from pg_stat_activity. */
 export interface SessionActivity {
@@ -260,24 +261,13 @@ function parseWalReceiver(row: SqlRow): ServerState["receiver"] {
 }
 
 /** The state of WAL replay on a standby. It does not apply to a primary. */
-export interface WalReplayState {
+export interface WalReplayState extends ReplayTiming {
   readonly isPaused: boolean | null;
   /**
    * The name of the recovery target setting in use, such as `recovery_target_time`, or null. If replay has paused at
    * that recovery target, resuming it promotes the standby.
    */
   readonly target: string | null;
-  /**
-   * The configured recovery_min_apply_delay. Before PostgreSQL 12 it is not visible through SQL and is treated as 0.
-   */
-  readonly delayMs: number;
-  /** True while that delay holds a commit back. False also if the role may not see other sessions. */
-  readonly awaitsDelay: boolean;
-  /**
-   * The replay lag: the age of the last replayed transaction, or 0 if all received WAL has been replayed. It is
-   * measured on the upstream server's clock. Null if there is no WAL receiver or no transaction has been replayed yet.
-   */
-  readonly lagMs: number | null;
   /**
    * When the standby last received WAL or a keepalive. The time is on the standby's clock, so compare it only with
    * earlier values of this field.
@@ -287,14 +277,12 @@ export interface WalReplayState {
 
 /**
  * SQL that returns a standby's replay state: whether replay is paused, the apply delay, the recovery target and the
- * lag. The lag is corrected for clock skew using the send and receipt times of the last replication message.
+ * lag.
  */
 const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
  s.delay_ms, s.target,
  CASE WHEN s.delay_ms <> '0' THEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay') END AS awaits_delay,
- CASE WHEN pg_is_in_recovery() THEN CASE WHEN pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn() THEN 0
-  ELSE round(extract(epoch FROM clock_timestamp() - (r.last_msg_receipt_time - r.last_msg_send_time)
-   - pg_last_xact_replay_timestamp()) * 1000) END END AS lag_ms,
+ ${replayLagSql} AS lag_ms,
  round(extract(epoch FROM r.last_msg_receipt_time) * 1000) AS heard_at
 FROM (SELECT min(setting) FILTER (WHERE name = 'recovery_min_apply_delay') AS delay_ms,
   min(name) FILTER (WHERE setting <> '' AND name ~ '^recovery_target(_lsn|_name|_time|_xid)?$') AS target
