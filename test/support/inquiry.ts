@@ -60,7 +60,10 @@ export function examineAfter(inquiry, found, facts = {}) {
 
 /** Returns the diagnosis of a finding, or undefined if it has no checks. */
 export async function diagnoseFinding(engine, finding, world) {
-  const checks = engine.open(({ diagnostics }) => findInvestigation(diagnostics?.investigations ?? {}, finding));
+  const checks = engine.open(({ diagnostics = {}, health }) => {
+    const { kind } = health.find(({ code }) => code === finding.code) ?? {};
+    return findInvestigation(diagnostics, { kind, ...finding });
+  });
   return Array.isArray(checks) ? diagnose(createInquiry(engine, finding, world), checks, unchanged) : undefined;
 }
 

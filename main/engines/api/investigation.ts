@@ -11,6 +11,8 @@ import type { MemberConfig, SettingFields } from "./member";
 export interface EngineDiagnostics<F extends SettingFields, S> {
   /** Lists a server's directories and files, as it sees them. The snapshot may lack a stopped server's readings. */
   listFiles(memberConfig: MemberConfig<F>, snapshot: S): ServerFiles;
+  /** The checks of every finding of the kinds `stopped` and `start-failure` that has none of its own. Build them with `listExitChecks`. */
+  readonly exitChecks?: readonly Check<S>[];
   /** Says why the largest content of a full disk has grown, such as the slot that holds WAL. Null keeps its general advice. */
   explainContent?(inquiry: Inquiry<S>, content: MeasuredContent): Promise<Cause | null>;
 }

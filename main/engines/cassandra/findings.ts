@@ -1,7 +1,6 @@
 import type { EngineFindings } from "../api/findings";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { selectCoordinatorFirst, refusalSigns } from "./diagnostics";
-import { exitChecks } from "./diagnostics/exit";
 import { explainUnexecuted } from "./diagnostics/rejections";
 import { clientAddressFindings } from "./health/addresses";
 import { defineNodeRule } from "./health/common";
@@ -27,7 +26,6 @@ export const findings: EngineFindings<"cassandra", CassandraSnapshot> = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: defineNodeRule(({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
   },
 

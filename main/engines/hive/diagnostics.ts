@@ -159,7 +159,7 @@ export async function checkOpenTransaction({
     : state("hive/cause.no-cleaner", {});
 }
 
-export const exitChecks = listExitChecks<HiveSnapshot>("hive", [checkExit()]);
+const exitChecks = listExitChecks<HiveSnapshot>("hive", [checkExit()]);
 
 export const notRegisteredChecks: readonly Check<HiveSnapshot>[] = [
   checkLinks(listRegistryLinks),
@@ -167,6 +167,7 @@ export const notRegisteredChecks: readonly Check<HiveSnapshot>[] = [
 ];
 
 export const hiveDiagnostics: EngineDiagnostics<typeof hiveSettings, HiveSnapshot> = {
+  exitChecks,
   listFiles: ({ settings }) => ({
     directories: listLogDirectory(settings),
     configuration:

@@ -7,10 +7,8 @@ import { splitCommaList } from "../shared/hadoop/configuration";
 import { createDisagreementRule, createProbeFailureRule } from "../shared/health/member-rule";
 import { type UnmonitoredMember, declareUnmonitoredMembers } from "../shared/health/unmonitored";
 import { checkLinks } from "../shared/investigate/check-link";
-import { checkProcess } from "../shared/investigate/check-process";
 import {
   checkKind,
-  exitChecks,
   serviceChecks,
   notRegisteredChecks,
   listRegistryLinks,
@@ -111,7 +109,6 @@ export const findings: EngineFindings<"hive", HiveSnapshot, "DaemonNotFound"> = 
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ memberState, kind }) =>
       memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
     ),
@@ -119,7 +116,7 @@ export const findings: EngineFindings<"hive", HiveSnapshot, "DaemonNotFound"> = 
   "hive/RequestsFail": {
     level: "degraded",
     consequences: ["some-clients-refused now"],
-    checks: [...serviceChecks, checkProcess],
+    checks: serviceChecks,
     find: each(({ failure }) => failure && { facts: { how: failure.error === "" ? "timeout" : "error" } }),
   },
   "hive/NotListening": {
@@ -199,7 +196,7 @@ export const findings: EngineFindings<"hive", HiveSnapshot, "DaemonNotFound"> = 
     ),
   },
   "hive/DaemonHung": hung,
-  "hive/KeepsRestarting": { ...keepsRestarting, checks: exitChecks },
+  "hive/KeepsRestarting": keepsRestarting,
   "hive/DaemonNotRead": {
     ...notRead,
     find: (snapshot: HiveSnapshot) => notRead.find({ ...snapshot, daemons: snapshot.daemons.filter(isUnread) }),

@@ -1,6 +1,4 @@
 import type { EngineFindings } from "../api/findings";
-import { selectSubject } from "../shared/investigate/causes";
-import { createExitChecks } from "./diagnostics/exit";
 import { failingRequestChecks, checkFollowerWait } from "./diagnostics/requests";
 import { brokerAddressFindings } from "./health/addresses";
 import { defineServerRule } from "./health/common";
@@ -26,7 +24,6 @@ export const findings: EngineFindings<"kafka", KafkaSnapshot> = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: createExitChecks(selectSubject),
     find: defineServerRule((server) => (server.keepsRestarting ? { of: "liveness" } : null)),
   },
 

@@ -31,7 +31,7 @@ function selectReplicas({ servers }: Inquiry<unknown>): readonly InvestigatedSer
   return servers.filter(({ leads, isStopped }) => !leads && !isStopped);
 }
 
-export const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
+const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
   refineCauses(checkExit({ "mysql/log.cannot-load": ["mysql/rebuild-from-primary"] }), {
     "mysql/log.bad-configuration": explainUnknownOption,
   }),
@@ -58,6 +58,7 @@ export const memberChecks: readonly MysqlCheck[] = [
 ];
 
 export const mysqlDiagnostics: EngineDiagnostics<typeof mysqlSettings, MysqlSnapshot> = {
+  exitChecks,
   listFiles: listMysqlFiles,
   explainContent: explainBinaryLogs,
 };

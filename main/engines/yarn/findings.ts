@@ -4,7 +4,7 @@ import { hadoopFindings } from "../shared/hadoop/findings";
 import { rewordForSingleMaster } from "../shared/hadoop/single-master";
 import { declareUnmonitoredMembers } from "../shared/health/unmonitored";
 import { checkLogs } from "../shared/investigate/check-logs";
-import { selectResourceManagers, exitChecks } from "./diagnostics";
+import { selectResourceManagers } from "./diagnostics";
 import { checkRegistration } from "./diagnostics/node-managers";
 import { applicationFindings } from "./health/applications";
 import { hung, each, notRead, keepsRestarting } from "./health/common";
@@ -62,7 +62,7 @@ const declared: EngineFindings<"yarn", YarnSnapshot> = {
     // standby does not report them.
     ({ memberState, info, gone, waiting }) => [info, ...(memberState.kind === "active" ? [gone, waiting] : [])],
   ),
-  "yarn/KeepsRestarting": { ...keepsRestarting, checks: exitChecks },
+  "yarn/KeepsRestarting": keepsRestarting,
   "yarn/ConfigurationInvalid": yarnFileChecks.configurationInvalid,
 
   // What differs here for the common findings.

@@ -10,7 +10,7 @@ import type { Finding } from "../../../contract/model/health";
 import type { Check, CheckResult, Inquiry, Investigation } from "../../engines/api/investigation";
 import { hostInvestigations } from "../../engines/registry";
 import { hasCause, hasProvedCause, isReadFromError, mergeResults } from "../../engines/shared/investigate/causes";
-import { checkProcess } from "../../engines/shared/investigate/check-process";
+import { checkHungProcess } from "../../engines/shared/investigate/check-process";
 import { getErrorText } from "../../remote/ssh/ssh-error";
 import { addObstacles, addProcessFaults, checkUnreadProcess } from "./examine/host-faults";
 import { addLoggedErrors } from "./examine/logged-errors";
@@ -44,7 +44,7 @@ export async function diagnose<S>(
 function listChecks<S>(finding: Finding, declared: Investigation<S> | undefined): readonly Check<S>[] {
   if (isDoubt(finding)) return [checkUnreadProcess];
   if (typeof declared !== "object") return [];
-  return finding.kind === "unresponsive" ? [checkProcess, ...declared] : declared;
+  return finding.kind === "unresponsive" ? [checkHungProcess, ...declared] : declared;
 }
 
 /** The stages that follow the checks are the same for every engine. Each may correct what was found before it. */

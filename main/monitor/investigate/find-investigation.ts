@@ -1,6 +1,6 @@
-import type { FindingKind, Finding } from "../../../contract/model/health";
+import type { Finding } from "../../../contract/model/health";
 import { collectInvestigations } from "../../engines/api/findings";
-import type { Investigation, InvestigationTable } from "../../engines/api/investigation";
+import type { Check, Investigation, InvestigationTable } from "../../engines/api/investigation";
 import { checkExit } from "../../engines/shared/investigate/check-exit";
 import { checkLogs } from "../../engines/shared/investigate/check-logs";
 import { commonFindings } from "../assess/common-findings";
@@ -8,17 +8,20 @@ import { commonFindings } from "../assess/common-findings";
 /** A server that runs out of heap or descriptors stays up, and answers nothing. */
 const exhaustionPattern = /lang\.OutOfMemoryError|too many open files|no space left on device/i;
 
-const defaultsByKind: Partial<Record<FindingKind, Investigation<unknown>>> = {
-  stopped: [checkExit()],
-  "start-failure": [checkExit()],
-  unresponsive: [checkLogs({ failure: exhaustionPattern })],
-};
-
 const commonInvestigations = collectInvestigations<unknown>(commonFindings);
 
+interface EngineChecks<S> {
+  readonly investigations?: InvestigationTable<S>;
+  readonly exitChecks?: readonly Check<S>[];
+}
+
+/** A finding that declares no checks gets those of its kind, if that is about a server's process. */
 export function findInvestigation<S>(
-  table: InvestigationTable<S>,
-  { code, kind = "other" }: Pick<Finding, "code" | "kind">,
+  { investigations = {}, exitChecks = [checkExit()] }: EngineChecks<S>,
+  { code, kind }: Pick<Finding, "code" | "kind">,
 ): Investigation<S> | undefined {
-  return table[code] ?? commonInvestigations[code] ?? defaultsByKind[kind];
+  const declared = investigations[code] ?? commonInvestigations[code];
+  if (declared !== undefined) return declared;
+  if (kind === "stopped" || kind === "start-failure") return exitChecks;
+  return kind === "unresponsive" ? [checkLogs({ failure: exhaustionPattern })] : undefined;
 }

@@ -93,7 +93,7 @@ function findChecks<F extends SettingFields, P extends Probes, S>(
 ): Investigation<S> | undefined {
   // What a measurement states is only likely, and a check may prove more.
   if (hasFindingTrait(finding, "states-cause") && !hasFindingTrait(finding, "measured")) return "states-its-cause";
-  return hostInvestigations[finding.code] ?? findInvestigation(engine.diagnostics?.investigations ?? {}, finding);
+  return hostInvestigations[finding.code] ?? findInvestigation(engine.diagnostics ?? {}, finding);
 }
 
 /** Reads one running server after the other, and never asks for a password. */

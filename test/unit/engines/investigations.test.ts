@@ -17,7 +17,7 @@ function listSeriousRules(engine) {
 describe.each([hostMonitoringEngine, ...engines].map((one) => [one.id, one.open((engine) => engine)]))(
   "the investigations of %s",
   (id, engine) => {
-    const table = id === hostMonitoringEngine.id ? hostInvestigations : engine.diagnostics.investigations;
+    const table = id === hostMonitoringEngine.id ? { investigations: hostInvestigations } : engine.diagnostics;
 
     it("cover every finding that can be degraded or critical", () => {
       const rules = listSeriousRules(engine);
@@ -42,6 +42,10 @@ describe.each([hostMonitoringEngine, ...engines].map((one) => [one.id, one.open(
     });
 
     if (id === hostMonitoringEngine.id) return;
+
+    it("include the engine's checks of an exit", () => {
+      expect(findInvestigation(table, { code: `${id}/Any`, kind: "stopped" })).toBe(engine.diagnostics.exitChecks);
+    });
 
     it("have a name and a remedy for each content of a directory", () => {
       const members = replayCase(engine, "healthy");

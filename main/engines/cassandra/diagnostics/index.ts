@@ -6,8 +6,7 @@ import { checkProcesses } from "../../shared/investigate/check-process";
 import type { cassandraSettings } from "../settings";
 import type { CassandraSnapshot } from "../snapshot";
 import { explainKeyspaceSize, listCassandraFiles } from "./disk";
-
-export const processCheck = checkProcesses<CassandraSnapshot>();
+import { exitChecks } from "./exit";
 
 export const refusalSigns: readonly LogSign[] = [
   {
@@ -32,7 +31,7 @@ export function selectCoordinatorFirst(inquiry: Inquiry<CassandraSnapshot>): rea
 export const memoryCheck = checkLogs({ failure: /lang\.OutOfMemoryError|tombstone cells for query|large partition/ });
 
 export const writesStalledChecks: readonly Check<CassandraSnapshot>[] = [
-  processCheck,
+  checkProcesses(),
   checkLogs({ failure: /CommitLog|FSWriteError|lang\.OutOfMemoryError/ }),
 ];
 
@@ -44,6 +43,7 @@ export const compactionsBehindChecks: readonly Check<CassandraSnapshot>[] = [
 ];
 
 export const cassandraDiagnostics: EngineDiagnostics<typeof cassandraSettings, CassandraSnapshot> = {
+  exitChecks,
   listFiles: listCassandraFiles,
   explainContent: explainKeyspaceSize,
 };

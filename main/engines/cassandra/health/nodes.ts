@@ -7,8 +7,6 @@ import type { DetectedProblem } from "../../api/rules";
 import { serverFindings } from "../../shared/findings";
 import { createProbeFailureRule, createDisagreementRule } from "../../shared/health/member-rule";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
-import { processCheck } from "../diagnostics";
-import { exitChecks } from "../diagnostics/exit";
 import { checkGossipLinks, checkGossipLogs } from "../diagnostics/gossip";
 import { withdrawalChecks } from "../diagnostics/withdrawal";
 import { isRemovedFromRing } from "../downtime";
@@ -25,7 +23,6 @@ export const nodeFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: defineNodeRule((node, snapshot) =>
       node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
     ),
@@ -57,7 +54,7 @@ export const nodeFindings = {
     level: "degraded",
     traits: ["run-effect"],
     consequences: ["replication-stops now"],
-    checks: [...withdrawalChecks, checkGossipLinks, processCheck, checkGossipLogs],
+    checks: [...withdrawalChecks, checkGossipLinks, checkGossipLogs],
     find: ({ ringMembers }) =>
       ringMembers
         .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isConfirmedDown(node))

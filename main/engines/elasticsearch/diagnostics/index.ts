@@ -2,7 +2,6 @@
 import type { Check, EngineDiagnostics, ServerFiles } from "../../api/investigation";
 import { checkEach, createCause, selectSubject } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
-import { checkProcesses } from "../../shared/investigate/check-process";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import { findFullDisk } from "../full-disk";
@@ -23,8 +22,7 @@ function listFiles({ settings: { dataDirectory, configFile } }: SearchMemberConf
   };
 }
 
-export const exitChecks = listExitChecks<SearchSnapshot>("elasticsearch", [checkExit()]);
-export const processCheck = checkProcesses<SearchSnapshot>();
+const exitChecks = listExitChecks<SearchSnapshot>("elasticsearch", [checkExit()]);
 
 export const checkDisk: Check<SearchSnapshot> = (inquiry) =>
   checkEach(selectSubject(inquiry), (server) =>
@@ -64,5 +62,6 @@ export const checkUnindexedWrites: Check<SearchSnapshot> = async ({
 };
 
 export const searchDiagnostics: EngineDiagnostics<typeof searchSettings, SearchSnapshot> = {
+  exitChecks,
   listFiles,
 };

@@ -12,7 +12,6 @@ import { checkLogs } from "../../shared/investigate/check-logs";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
 import { countMajority } from "../../shared/quorum/voter-start";
-import { exitChecks, processCheck } from "../diagnostics";
 import { noMasterChecks, joinChecks } from "../diagnostics/membership";
 import { blockIds } from "../readings/layout";
 import { getValue } from "../readings/response";
@@ -95,7 +94,6 @@ export const availabilityFindings = {
     kind: "stopped",
     consequences: ["replication-stops now"],
     explains: effectsOfLostNode,
-    checks: exitChecks,
     find: createNodeRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
   },
   "elasticsearch/NodeHung": {
@@ -111,7 +109,6 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: createNodeRule((one) => (one.keepsRestarting ? { of: "liveness" } : null)),
   },
   "elasticsearch/NodeOutsideCluster": {
@@ -129,7 +126,7 @@ export const availabilityFindings = {
     traits: ["run-effect"],
     consequences: ["replication-stops now"],
     explains: effectsOfLostNode,
-    checks: [processCheck, checkLogs({ failure: /lang\.OutOfMemoryError|too many open files/i })],
+    checks: [checkLogs({ failure: /lang\.OutOfMemoryError|too many open files/i })],
     find: createNodeRule((node, { layout }) => {
       if (layout === null || isDown(node) || node.view.kind === "value" || node.id === "") return null;
       const isListed = [...layout.nodes.values()].some(({ id, name }) => id === node.id || name === node.name);

@@ -32,7 +32,7 @@ const exitCheck = checkExit({
   "etcd/log.corrupt": replace,
   "etcd/log.removed": replace,
 });
-export const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck]);
+const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck]);
 
 export const processCheck = checkProcesses<EtcdSnapshot>();
 export const peerChecks = [checkLinks(listPeerLinks), checkPeerLogs, checkOwnClusterId];
@@ -41,5 +41,6 @@ export const slowDiskCheck = checkLogs({
 });
 
 export const etcdDiagnostics: EngineDiagnostics<typeof etcdSettings, EtcdSnapshot> = {
+  exitChecks,
   listFiles,
 };

@@ -4,7 +4,7 @@ import type { FindingGroup } from "../../api/findings";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
-import { peerChecks, processCheck, slowDiskCheck, exitChecks } from "../diagnostics";
+import { peerChecks, processCheck, slowDiskCheck } from "../diagnostics";
 import type { EtcdMemberListEntry } from "../probes";
 import {
   listRespondingMembers,
@@ -127,7 +127,6 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: createMemberRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
   },
   // A member that has just started answers no request until it has reached a quorum.
@@ -135,7 +134,7 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "unresponsive",
     consequences: ["replication-stops now"],
-    checks: [processCheck, ...peerChecks],
+    checks: peerChecks,
     find: createMemberRule(({ memberState }) =>
       memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
     ),
@@ -144,7 +143,7 @@ export const availabilityFindings = {
     level: "degraded",
     consequences: ["replication-stops now"],
     explains: ["etcd/MemberNotRead"],
-    checks: [processCheck, ...peerChecks],
+    checks: peerChecks,
     find: createMemberRule((member, snapshot) => {
       const leader = findEtcdLeader(snapshot);
       return leader !== null && isRunningOutside(member, leader)
@@ -189,7 +188,6 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: createMemberRule((member) => (member.keepsRestarting ? { of: "liveness" } : null)),
   },
 } satisfies FindingGroup<"etcd", EtcdSnapshot>;

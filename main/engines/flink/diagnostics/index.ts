@@ -109,12 +109,13 @@ export function checkCheckpointDisk(inquiry: FlinkInquiry): Promise<CheckResult>
   return checkEach(selectEndpoint(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 
-export const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
+const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
   announcements: ["flink/log.fatal"],
   findOutputFile: ({ members }, member) =>
     findOutputBesideLog(members.find((one) => one.member === member)?.memberConfig.settings.logFile),
 });
 
 export const flinkDiagnostics: EngineDiagnostics<typeof flinkSettings, FlinkSnapshot> = {
+  exitChecks,
   listFiles: listFlinkFiles,
 };

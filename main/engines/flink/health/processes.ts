@@ -12,7 +12,7 @@ import {
 } from "../../shared/health/member-rule";
 import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../shared/health/unmonitored";
 import { getDetailValue } from "../../shared/rest/details";
-import { exitChecks, checkLeaderAddress, checkTaskManagerLog, listLeaderLinks } from "../diagnostics";
+import { checkLeaderAddress, checkTaskManagerLog, listLeaderLinks } from "../diagnostics";
 import type { FlinkSnapshot, JobManager, TaskManager } from "../model";
 import { findLastingState, jobManagerJvmName } from "../ongoing";
 import { listRegistrations, nameRegistration } from "../snapshot";
@@ -71,7 +71,6 @@ export const processFindings = {
     kind: "stopped",
     consequences: [],
     explains: ["flink/NoStandby"],
-    checks: exitChecks,
     find: forEachProcess(({ kind, memberState }) =>
       kind === "jobmanager" && memberState.kind === "stopped" ? {} : null,
     ),
@@ -81,7 +80,6 @@ export const processFindings = {
     kind: "stopped",
     consequences: [],
     explains: ["flink/NoFreeSlots"],
-    checks: exitChecks,
     find: forEachProcess(({ kind, memberState }) =>
       kind === "taskmanager" && memberState.kind === "stopped" ? {} : null,
     ),
@@ -99,7 +97,6 @@ export const processFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: forEachProcess((one) => (one.keepsRestarting ? {} : null)),
   },
   // With the leader's list at hand, the state `running` means that a host has more TaskManagers than the list shows.

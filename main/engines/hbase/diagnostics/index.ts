@@ -130,7 +130,7 @@ export function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<Ch
   return files > limit ? state("hbase/cause.store-files", { ...finding.facts, files, limit }) : Promise.resolve({});
 }
 
-export const exitChecks = [
+const exitChecks = [
   checkAbort,
   ...listExitChecks<HbaseSnapshot>("hbase", [checkExit()], {
     findOutputFile: (snapshot, member) =>
@@ -205,6 +205,7 @@ export const replicationBehindChecks: readonly Check<HbaseSnapshot>[] = [
 ];
 
 export const hbaseDiagnostics: EngineDiagnostics<typeof hbaseSettings, HbaseSnapshot> = {
+  exitChecks,
   listFiles: (memberConfig) => ({
     directories: listLogDirectory(memberConfig.settings),
     configuration: [getSiteFile(memberConfig), `${memberConfig.settings.configurationDirectory}/hbase-env.sh`],

@@ -19,7 +19,6 @@ import {
   regionServerDeadChecks,
   regionServerNotRegisteredChecks,
   longPauseChecks,
-  exitChecks,
 } from "../diagnostics";
 import { getValue } from "../probes";
 import { startupMs } from "../safety";
@@ -153,13 +152,12 @@ export const daemonFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ memberState, kind }) =>
       memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
     ),
   },
   "hbase/DaemonHung": hung,
-  "hbase/KeepsRestarting": { ...keepsRestarting, checks: exitChecks },
+  "hbase/KeepsRestarting": keepsRestarting,
   "hbase/DaemonNotRead": notRead,
   "hbase/DaemonPartlyRead": declarePartlyReadDaemons(
     ({ leader }: HbaseSnapshot) => (leader === null ? [] : [leader]),

@@ -73,7 +73,7 @@ const exitOptions = {
     findOutputBesideLog(findDaemon(snapshot, member)?.memberConfig.settings.logFile),
 };
 export const storageExitChecks = listExitChecks("hdfs", [checkDaemonExit], exitOptions);
-export const exitChecks = listExitChecks("hdfs", [checkExit()], exitOptions);
+const exitChecks = listExitChecks("hdfs", [checkExit()], exitOptions);
 
 /** Finds a state in which nothing would make a NameNode active. */
 export function checkElection({ snapshot }: HdfsInquiry): Promise<CheckResult> {
@@ -162,6 +162,7 @@ export const handlersBusyChecks: readonly Check<HdfsSnapshot>[] = [
 ];
 
 export const hdfsDiagnostics: EngineDiagnostics<typeof hdfsSettings, HdfsSnapshot> = {
+  exitChecks,
   listFiles: (memberConfig) => ({
     directories: listDirectories(memberConfig),
     configuration: listConfigurationFiles("hdfs", memberConfig),

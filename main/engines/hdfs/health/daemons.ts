@@ -4,7 +4,7 @@ import { declareUnmonitoredDaemons, declarePartlyReadDaemons } from "../../share
 import { joinMemberNames } from "../../shared/daemons/masters";
 import { hadoopFindings } from "../../shared/hadoop/findings";
 import { stateUnderSummary } from "../../shared/health/hidden-findings";
-import { storageExitChecks, exitChecks, checkStartingMaster } from "../diagnostics";
+import { storageExitChecks, checkStartingMaster } from "../diagnostics";
 import { checkRegistration } from "../diagnostics/data-nodes";
 import { findMismatchedClusterId } from "../offline-data-nodes";
 import { hdfsDaemonDisplayNames } from "../settings";
@@ -54,7 +54,6 @@ export const daemonFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["clients-refused on-leader-change"],
-    checks: exitChecks,
     find: each(({ kind, memberState }, snapshot) =>
       // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
       // configuration.
@@ -67,7 +66,6 @@ export const daemonFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: each(({ kind, memberState }) =>
       kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
     ),

@@ -1,6 +1,6 @@
 import type { FindingGroup } from "../../api/findings";
 import { hadoopFindings } from "../../shared/hadoop/findings";
-import { exitChecks, checkpointChecks } from "../diagnostics";
+import { checkpointChecks } from "../diagnostics";
 import { checkClusterIds, checkRegistration } from "../diagnostics/data-nodes";
 import { checkObjectHolder } from "../diagnostics/objects";
 import { maxUncheckpointedTransactions } from "../edit-log";
@@ -99,7 +99,6 @@ export const hdfsAvailabilityFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ kind, memberState }) =>
       kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
     ),

@@ -6,6 +6,7 @@ import { checkProcesses } from "../../shared/investigate/check-process";
 import type { kafkaSettings } from "../settings";
 import { findServer, type KafkaSnapshot } from "../snapshot";
 import { explainTopicSize, listKafkaFiles } from "./disk";
+import { createExitChecks } from "./exit";
 import {
   checkAbsentReplicas,
   checkControllerLinks,
@@ -62,6 +63,7 @@ export const coordinatorStuckLoadingChecks: readonly Check<KafkaSnapshot>[] = [
 ];
 
 export const kafkaDiagnostics: EngineDiagnostics<typeof kafkaSettings, KafkaSnapshot> = {
+  exitChecks: createExitChecks(selectSubject),
   listFiles: listKafkaFiles,
   explainContent: explainTopicSize,
 };

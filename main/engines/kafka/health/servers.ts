@@ -2,12 +2,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import { createProbeFailureRule } from "../../shared/health/member-rule";
-import { selectSubject } from "../../shared/investigate/causes";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { controllerChecks, controllersBehindChecks, logDirectoryFailedChecks } from "../diagnostics";
 import { checkLogDirectory } from "../diagnostics/disk";
-import { createExitChecks } from "../diagnostics/exit";
 import { listFailedLogDirectories } from "../directories";
 import { formatTruncatedList } from "../name-lists";
 import { maxDiskUsageShare } from "../placement/placement";
@@ -24,7 +22,6 @@ export const serverStateFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: createExitChecks(selectSubject),
     find: defineServerRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
   },
   "kafka/ServerHung": {

@@ -4,7 +4,6 @@ import type { FindingGroup } from "../../api/findings";
 import type { SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
-import { exitChecks } from "../diagnostics";
 import { checkConnectionHolders, checkStatementHolders, checkOldTransaction } from "../investigate/sessions";
 import { listLinks, listLinksOfServer, isReplicating } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
@@ -177,7 +176,6 @@ export const serverStateFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: createServerRule((server) =>
       server.memberState.kind === "stopped"
         ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
@@ -196,7 +194,6 @@ export const serverStateFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: createServerRule(({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
   },
   "mysql/ConnectionsUsedUp": {

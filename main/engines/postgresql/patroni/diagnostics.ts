@@ -100,7 +100,7 @@ const exitRefiners = {
 export const checkServerExit = refineCauses(checkExit<PatroniSnapshot>(exitCures), exitRefiners);
 export const checkServerPort = checkPortConflict<PatroniSnapshot>("patroni");
 /** Patroni cannot reinitialize a member while it does not run itself, so these name no recovery. */
-export const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [refineCauses(checkExit(), exitRefiners)]);
+const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [refineCauses(checkExit(), exitRefiners)]);
 
 /** Patroni keeps trying to start a server, so the reason is repeated in its current run. */
 export const checkStartAttempts: Check<PatroniSnapshot> = (inquiry) =>
@@ -142,6 +142,7 @@ export const synchronousChecks = [
 ];
 
 export const patroniDiagnostics: EngineDiagnostics<typeof patroniSettings, PatroniSnapshot> = {
+  exitChecks: ownExitChecks,
   listFiles: ({ settings: { dataDirectory, configFile } }) => ({
     directories: listDataDirectories("patroni", dataDirectory),
     configuration: [

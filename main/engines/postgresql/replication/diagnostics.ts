@@ -114,10 +114,11 @@ function findOutputFile(snapshot: Snapshot, member: string): OutputFile | null {
   return path === null ? null : { path, logPath: `${findHostDataDirectory(memberConfig)}/current_logfiles` };
 }
 
-export const exitChecks = listExitChecks("postgresql", [checkServerExit], { findOutputFile });
+const exitChecks = listExitChecks("postgresql", [checkServerExit], { findOutputFile });
 export const streamingChecks = [checkHasUpstream, ...listStreamingChecks(topology).map(offerRepointing)];
 
 export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings, Snapshot> = {
+  exitChecks,
   listFiles: ({ settings: { dataDirectory, configFile } }) => ({
     directories: listDataDirectories("postgresql", dataDirectory),
     configuration: [configFile, configFile.replace(/[^/]+$/, "pg_hba.conf"), `${dataDirectory}/postgresql.auto.conf`],

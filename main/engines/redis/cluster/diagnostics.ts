@@ -1,5 +1,6 @@
 import type { EngineDiagnostics, Inquiry } from "../../api/investigation";
 import { checkLinks, leadsToRunningPeer, type Link } from "../../shared/investigate/check-link";
+import { listRedisExitChecks } from "../server/exit";
 import { listRedisFiles, type RedisTopology } from "../server/investigations";
 import type { redisClusterSettings } from "./settings";
 import { findNodeById, type ClusterSnapshot } from "./snapshot";
@@ -37,5 +38,6 @@ export const topology: RedisTopology<ClusterSnapshot> = {
 };
 
 export const clusterDiagnostics: EngineDiagnostics<typeof redisClusterSettings, ClusterSnapshot> = {
+  exitChecks: listRedisExitChecks("redis-cluster"),
   listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
 };

@@ -1,4 +1,5 @@
 import type { EngineDiagnostics } from "../../api/investigation";
+import { listRedisExitChecks } from "../server/exit";
 import { listRedisFiles, type RedisTopology } from "../server/investigations";
 import type { replicationSettings } from "./settings";
 import { findMemberByAddress, findServer, type ReplicationSnapshot } from "./snapshot";
@@ -15,5 +16,6 @@ export const topology: RedisTopology<ReplicationSnapshot> = {
 };
 
 export const replicationDiagnostics: EngineDiagnostics<typeof replicationSettings, ReplicationSnapshot> = {
+  exitChecks: listRedisExitChecks("redis-replication"),
   listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
 };

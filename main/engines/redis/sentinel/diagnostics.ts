@@ -3,6 +3,7 @@ import { parseClientList } from "../../../remote/probe/parse/redis-lists";
 import type { CheckResult, EngineDiagnostics, Inquiry } from "../../api/investigation";
 import { createCause } from "../../shared/investigate/causes";
 import { checkLinks, leadsToRunningPeer, type Link } from "../../shared/investigate/check-link";
+import { listRedisExitChecks } from "../server/exit";
 import { formatAddress, parseAddress } from "../server/address";
 import { listRedisFiles, type RedisTopology } from "../server/investigations";
 import { createRedisCommandProbe, getServerInfo } from "../server/server";
@@ -68,5 +69,6 @@ export const topology: RedisTopology<SentinelSnapshot> = {
 };
 
 export const sentinelDiagnostics: EngineDiagnostics<typeof redisSentinelSettings, SentinelSnapshot> = {
+  exitChecks: listRedisExitChecks("redis-sentinel"),
   listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
 };

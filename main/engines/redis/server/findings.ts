@@ -3,7 +3,6 @@ import type { DetectedProblem, FindingRule, SuspectedProblem } from "../../api/r
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { detectSlowCommands } from "./activity/slow-commands";
-import { listRedisExitChecks } from "./exit";
 import {
   type ServerDetection,
   toAffectedMember,
@@ -82,7 +81,6 @@ export function declareRedisServerFindings<S>(
       kind: "stopped",
       consequences: ["replication-stops now"],
       explains: [`${engine}/GhostCounted`],
-      checks: listRedisExitChecks(engine),
       find: createRule(detectStopped),
     },
     NodeHung: {

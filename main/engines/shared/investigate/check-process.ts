@@ -16,7 +16,7 @@ const script = loadScript(new URL("./process-state.sh", import.meta.url));
 const sampleIntervalMs = 1_000;
 
 /** Checks the process that the finding names, since a member may have several, or else its server's. */
-export async function checkProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
+export async function checkHungProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
   const { subject, facts } = inquiry.finding;
   if (subject.kind === "cluster") return {};
   const { pid } = facts;

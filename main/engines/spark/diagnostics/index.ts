@@ -117,9 +117,10 @@ export function checkFillingDirectory(inquiry: SparkInquiry): Promise<CheckResul
   return checkEach(selectSubject(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 
-export const exitChecks = listExitChecks("spark", [checkExit()]);
+const exitChecks = listExitChecks("spark", [checkExit()]);
 
 export const sparkDiagnostics: EngineDiagnostics<typeof sparkSettings, SparkSnapshot> = {
+  exitChecks,
   listFiles: listSparkFiles,
   explainContent: explainSparkContent,
 };

@@ -6,7 +6,7 @@ import { splitCommaList } from "../../shared/hadoop/configuration";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { findSpaceOfPath } from "../../shared/storage/space";
 import { formatLabels } from "../application-state";
-import { exitChecks, checkFillingDirectory } from "../diagnostics";
+import { checkFillingDirectory } from "../diagnostics";
 import { getValue } from "../probes";
 import { toLocalDirectory } from "../readings/configuration";
 import { listRejectedOptions } from "../safety";
@@ -38,13 +38,12 @@ export const clusterFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ kind, memberState }) =>
       memberState.kind === "stopped" && kind !== "yarn" ? { facts: { kind }, of: "liveness" } : null,
     ),
   },
   "spark/DaemonHung": hung,
-  "spark/KeepsRestarting": { ...keepsRestarting, checks: exitChecks },
+  "spark/KeepsRestarting": keepsRestarting,
   "spark/DaemonNotRead": notRead,
   "spark/DirectoryFilling": {
     level: "watch",

@@ -23,12 +23,13 @@ export const checkElectionLogs = checkLogs({
   endedBy: /Transitioned to active state/,
 });
 
-export const exitChecks = listExitChecks<YarnSnapshot>("yarn", [checkExit()], {
+const exitChecks = listExitChecks<YarnSnapshot>("yarn", [checkExit()], {
   announcements: ["yarn/log.cannot-become-active"],
   findOutputFile: (snapshot, member) =>
     findOutputBesideLog(findDaemon(snapshot, member)?.memberConfig.settings.logFile),
 });
 
 export const yarnDiagnostics: EngineDiagnostics<typeof yarnSettings, YarnSnapshot> = {
+  exitChecks,
   listFiles: listYarnFiles,
 };

@@ -6,7 +6,6 @@ import { hadoopFindings } from "../../shared/hadoop/findings";
 import { detectUnregisteredWorkers } from "../../shared/hadoop/registration";
 import { checkHostReachable } from "../../shared/investigate/check-host";
 import { isLoopback } from "../../shared/network/loopback";
-import { exitChecks } from "../diagnostics";
 import { checkRegistration, checkHealthReport } from "../diagnostics/node-managers";
 import type { NodeManagerReport } from "../resource-manager";
 import {
@@ -99,7 +98,6 @@ export const nodeManagerFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ kind, memberState, member }, snapshot) => {
       // A decommissioned NodeManager is expected to shut down.
       const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";

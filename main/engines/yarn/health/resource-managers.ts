@@ -2,7 +2,7 @@
 import type { FindingGroup } from "../../api/findings";
 import { detectNoActiveMaster, createTwoActiveRule } from "../../shared/daemons/masters";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkElectionLogs, selectResourceManagers, exitChecks } from "../diagnostics";
+import { checkElectionLogs, selectResourceManagers } from "../diagnostics";
 import {
   listUnmonitoredResourceManagers,
   listActiveResourceManagers,
@@ -57,7 +57,6 @@ export const resourceManagerFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: exitChecks,
     find: each(({ kind, memberState }) =>
       kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
     ),

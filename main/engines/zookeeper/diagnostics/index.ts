@@ -33,7 +33,7 @@ const exitCheck = refineCauses<EnsembleSnapshot>(
   },
 );
 
-export const exitChecks = listExitChecks("zookeeper", [exitCheck], {
+const exitChecks = listExitChecks("zookeeper", [exitCheck], {
   announcements: ["zookeeper/log.process-dies"],
 });
 
@@ -133,6 +133,7 @@ export const newErrorChecks: readonly Check<EnsembleSnapshot>[] = [
 ];
 
 export const zookeeperDiagnostics: EngineDiagnostics<typeof zookeeperSettings, EnsembleSnapshot> = {
+  exitChecks,
   listFiles: listZookeeperFiles,
   explainContent: explainDataGrowth,
 };

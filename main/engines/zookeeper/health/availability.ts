@@ -5,7 +5,7 @@ import { checkLinks } from "../../shared/investigate/check-link";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
-import { joinLogCheck, selectWaiting, exitChecks, cutOffChecks } from "../diagnostics";
+import { joinLogCheck, selectWaiting, cutOffChecks } from "../diagnostics";
 import { listElectionLinks } from "../diagnostics/links";
 import {
   getCurrentEpoch,
@@ -132,7 +132,6 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: createServerRule((server) => (hasState(server, "stopped") ? { of: "liveness" } : null)),
   },
   "zookeeper/ServerHung": {
@@ -189,7 +188,6 @@ export const availabilityFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: createServerRule((server) => (server.keepsRestarting ? { of: "liveness" } : null)),
   },
 } satisfies FindingGroup<"zookeeper", EnsembleSnapshot>;

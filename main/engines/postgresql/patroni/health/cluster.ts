@@ -4,7 +4,7 @@ import { serverFindings } from "../../../shared/findings";
 import { checkHostReachable } from "../../../shared/investigate/check-host";
 import { checkLogs } from "../../../shared/investigate/check-logs";
 import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
-import { checkCandidates, synchronousChecks, storeChecks, ownExitChecks } from "../diagnostics";
+import { checkCandidates, synchronousChecks, storeChecks } from "../diagnostics";
 import {
   createMemberRule,
   listProbeResponseIds,
@@ -204,7 +204,6 @@ export const clusterFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: ownExitChecks,
     find: createMemberRule((member) => (member.keepsRestarting ? { of: "liveness" } : null)),
   },
   "patroni/VersionsDiffer": {

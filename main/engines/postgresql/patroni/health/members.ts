@@ -4,7 +4,7 @@ import { checkDirectories } from "../../../shared/investigate/check-paths";
 import { describeStandbyFindings } from "../../server/findings";
 import { listStreamingChecks, listSlowLinkChecks } from "../../server/investigate/checks";
 import { checkHolder } from "../../server/investigate/sessions";
-import { ownExitChecks, checkStartAttempts, checkServerPort, checkServerExit, topology } from "../diagnostics";
+import { checkStartAttempts, checkServerPort, checkServerExit, topology } from "../diagnostics";
 import { isOrderly, type MemberStatus } from "../parsers";
 import type { EvidenceId } from "../../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
@@ -68,7 +68,6 @@ export const memberFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: [],
-    checks: ownExitChecks,
     find: createMemberRule(({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
   },
   "patroni/PatroniHung": {

@@ -6,7 +6,6 @@ import type { Reading } from "../../../../remote/probe/probe";
 import { hasReadingFailed } from "../../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../../shared/process/member-process";
 import { isExhausted } from "../../server/health/common";
-import { exitChecks } from "../diagnostics";
 import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
 import {
   isExhaustedPrimary,
@@ -103,7 +102,6 @@ export const serverStateFindings = {
     level: "degraded",
     kind: "stopped",
     consequences: ["replication-stops now"],
-    checks: exitChecks,
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "stopped"
         ? [
@@ -148,7 +146,6 @@ export const serverStateFindings = {
     level: "degraded",
     kind: "start-failure",
     consequences: ["start-fails now"],
-    checks: exitChecks,
     find: applyCheckToEveryServer((server) =>
       server.keepsRestarting
         ? [
