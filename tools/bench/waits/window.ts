@@ -19,8 +19,8 @@ export async function benchPages(site: Site, times: number): Promise<void> {
     await page.waitForTimeout(settleMs);
     const sidebar = page.getByRole("navigation").first();
     for (let round = 0; round < times; round += 1) {
-      for (const name of ["Hosts", "Readiness", "Incidents", "Alerts", "Fleet"])
-        await open(name, sidebar.getByText(name, { exact: true }).first());
+      for (const name of ["Hosts", "Readiness", "Incidents", "App settings", "Fleet"])
+        await open(name, sidebar.getByRole("button", { name }).first());
       await open("A cluster", sidebar.getByText(site.clusters[0].name, { exact: true }).first());
       const tabs = await page.getByRole("tab").all();
       for (const tab of [...tabs.slice(1), tabs[0]]) await open(await readFirstLine(tab), tab);
