@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { loadCommands } from "../../main/app/cli/registry";
+import { commandRegistry } from "../../main/app/cli/registry";
 import { commonMessages } from "../../main/common-messages";
 import { version } from "../../package.json";
 import { buildManPage } from "./man-page";
@@ -17,7 +17,7 @@ const app = "/opt/Evenkeel";
 const zshCompletion = `#compdef evenkeel\n${readCompletion("zsh")}_bash_complete -F _evenkeel\n`;
 const files = {
   "lib/systemd/system/evenkeel-watch.service": readFileSync("packaging/evenkeel-watch.service"),
-  "share/man/man1/evenkeel.1.gz": gzipSync(buildManPage(await loadCommands(), commonMessages.en, version)),
+  "share/man/man1/evenkeel.1.gz": gzipSync(buildManPage(commandRegistry, commonMessages.en, version)),
   "share/bash-completion/completions/evenkeel": readCompletion("bash"),
   "share/fish/vendor_completions.d/evenkeel.fish": readCompletion("fish"),
   [`share/zsh/${format === "deb" ? "vendor-completions" : "site-functions"}/_evenkeel`]: zshCompletion,

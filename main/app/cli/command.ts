@@ -5,7 +5,6 @@ import { failCommand, CommandAborted, UsageError, type CommandDeps, type Command
 import type { CommandDefinition } from "./definition";
 import { createOutput } from "./output";
 import { findCommand, parseCommandLine, splitArguments, type TokenizedCommandLine } from "./parse";
-import { loadCommands } from "./registry";
 
 /** Runs one command line and returns its exit code. Never rejects: an internal failure is exit code 3. */
 export async function runCommand(argv: readonly string[], deps: CommandDeps): Promise<number> {
@@ -20,7 +19,7 @@ export async function runCommand(argv: readonly string[], deps: CommandDeps): Pr
   const run = async (): Promise<number> => {
     if (output.language !== requestedLanguage)
       failCommand(output, createMessage("cli/language-unknown", { language: requestedLanguage }));
-    const parsed = parseCommandLine(await loadNamedCommands(words), words, output.translate);
+    const parsed = parseCommandLine(await loadCommands(words), words, output.translate);
     if (parsed.kind !== "run") {
       output.styled(parsed.kind === "help" ? parsed.text : deps.version);
       if (parsed.kind === "version") output.data({ version: deps.version, commit: currentBuild.commit ?? null });
@@ -40,10 +39,17 @@ export async function runCommand(argv: readonly string[], deps: CommandDeps): Pr
   return exitCode;
 }
 
-/** Returns the commands that a command line can mean. The short help needs none. */
-function loadNamedCommands({ positionals, options }: TokenizedCommandLine): Promise<readonly CommandDefinition[]> {
+/**
+ * Returns the commands that a command line can mean. The short help needs none, and those that scripts run every minute
+ * load no other. Splitting the rest would gain nothing, because each further file slows the start of the core.
+ */
+async function loadCommands({ positionals, options }: TokenizedCommandLine): Promise<readonly CommandDefinition[]> {
   const [name] = positionals.slice(positionals[0] === "help" ? 1 : 0);
-  return name === undefined && !options.includes("--all") ? Promise.resolve([]) : loadCommands(name);
+  if (name === undefined && !options.includes("--all")) return [];
+  if (name === "list") return [(await import("./subcommands/list-command")).listClustersCommand];
+  if (name !== "check" && name !== "status") return (await import("./registry")).commandRegistry;
+  const { checkCommand, statusCommand } = await import("./subcommands/status-commands");
+  return [checkCommand, statusCommand];
 }
 
 async function reportFailure(output: CommandOutput, words: TokenizedCommandLine, error: unknown): Promise<never> {
@@ -53,7 +59,7 @@ async function reportFailure(output: CommandOutput, words: TokenizedCommandLine,
     return failCommand(output, getUserFacingMessage(error) ?? createMessage("cli/internal", { problem }));
   }
   if (error.problems.length === 0) return failCommand(output, createMessage("cli/not-understood"));
-  const command = findCommand(await loadNamedCommands(words), words.positionals);
+  const command = findCommand(await loadCommands(words), words.positionals);
   const help = ["evenkeel", command?.name ?? [], "--help"].flat().join(" ");
   return failCommand(output, createMessage("cli/invalid"), ...error.problems, createMessage("cli/see-help", { help }));
 }

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { loadCommands } from "../../../main/app/cli/registry";
+import { commandRegistry } from "../../../main/app/cli/registry";
 import { commonMessages } from "../../../main/common-messages";
 import { buildManPage } from "../../../packaging/linux/man-page";
 
-it("describes the options of every command, whichever folder has their text", async () => {
-  expect(buildManPage(await loadCommands(), commonMessages.en, "1.0.0")).toContain("\\-\\-server");
+it("describes the options of every command, whichever folder has their text", () => {
+  expect(buildManPage(commandRegistry, commonMessages.en, "1.0.0")).toContain("\\-\\-server");
 });

@@ -9,12 +9,10 @@ import { commandNames } from "../../../../main/app/cli/commands";
 import { createOutput, measureTerminalWidth, printTable } from "../../../../main/app/cli/output";
 import { parseCommandLine, splitArguments } from "../../../../main/app/cli/parse";
 import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../../main/app/cli/subcommands/recover-commands";
-import { loadCommands } from "../../../../main/app/cli/registry";
+import { commandRegistry } from "../../../../main/app/cli/registry";
 import { allowsColour } from "../../../../main/app/cli/terminal";
 import { engines } from "../../../../tools/setup/all-engines";
 import { openFixture } from "../../base/migrations/fixture";
-
-const commandRegistry = await loadCommands();
 
 async function runBare(argv: string[], more = {}) {
   const out: string[] = [];
@@ -156,16 +154,6 @@ describe("help", () => {
         const argv = example.replace(/ [>&].*/, "").match(/"[^"]*"|\S+/g)!;
         expect(parseCommandLine(commandRegistry, splitArguments(argv), ({ code }) => code).kind).toBe("run");
       }
-  });
-
-  it("loads all commands that begin with a word, and few others", async () => {
-    for (const word of commandNames.filter((name) => name !== "help" && name !== "completion")) {
-      const loaded = await loadCommands(word);
-      expect(loaded.length, word).toBeLessThan(15);
-      expect(loaded, word).toEqual(
-        expect.arrayContaining(commandRegistry.filter(({ name }) => name.split(" ")[0] === word)),
-      );
-    }
   });
 
   it("agrees with the app's list of commands and with docs/cli.md", () => {
