@@ -16,7 +16,7 @@ import type { ClientRoutingEngineId } from "./engines/shared/client-routing/rout
 import type control from "./engines/shared/control/messages.en.json";
 import type { HadoopEngine } from "./engines/shared/hadoop/messages";
 import type { PostgresqlEngineId } from "./engines/postgresql/server/messages";
-import type { RedisEngine } from "./engines/redis/server/server";
+import type { RedisEngine } from "./engines/redis/server/model/server";
 import type hadoop from "./engines/shared/hadoop/messages.en.json";
 import type { ServerEngineId } from "./engines/shared/messages";
 import type shared from "./engines/shared/messages.en.json";

@@ -2,8 +2,8 @@ import type { AnyEngine } from "./api/engine";
 import { mergePrograms, type KnownPrograms } from "./api/programs";
 import { linuxEngine } from "./linux";
 
-export { hostInvestigations } from "./linux/findings";
-export { totals as hostTotals } from "./linux/totals";
+export { hostInvestigations } from "./linux/health/findings";
+export { totals as hostTotals } from "./linux/health/totals";
 
 /** The engine that monitors the hosts themselves. It runs alongside every cluster's own engine. */
 export const hostMonitoringEngine: AnyEngine = linuxEngine;

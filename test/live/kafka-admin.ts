@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { expect } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { parseEndOffsets } from "../../main/engines/kafka/readings/group-parsers";
+import { parseEndOffsets } from "../../main/engines/kafka/reading/group-parsers";
 import type { KafkaMessageFields, KafkaRequestName } from "../../main/remote/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/remote/probe/wire/kafka/session";
 import type { Lab } from "../../tools/lab/start-lab";

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../main/engines/kafka";
-import { throttledReplicaSettings, throttleRateSettings } from "../../main/engines/kafka/readings/parsers";
+import { throttledReplicaSettings, throttleRateSettings } from "../../main/engines/kafka/reading/parsers";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { formatPartitionName } from "../../main/engines/kafka/readings/parsers";
+import { formatPartitionName } from "../../main/engines/kafka/reading/parsers";
 import type { KafkaMessageFields, KafkaRequestName } from "../../main/remote/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/remote/probe/wire/kafka/session";
 import { encodeBatch, noProducer, type Producer } from "../../main/remote/probe/parse/kafka-records";

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { kafka } from "../../main/engines/kafka";
-import { brokerResourceType } from "../../main/engines/kafka/readings/parsers";
+import { brokerResourceType } from "../../main/engines/kafka/reading/parsers";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mysqlLogs } from "../../main/engines/mysql/logs";
+import { mysqlLogs } from "../../main/engines/mysql/health/logs";
 import { buildLogQueries } from "../../main/monitor/logs/log-queries";
 import { quoteShellArgs } from "../../main/remote/ssh/quote";
 import { mysqlOptionFile } from "../../tools/lab/clusters/mysql";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Engine } from "../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../main/engines/api/member";
 import { cassandra } from "../../main/engines/cassandra";
-import type { CassandraProbes } from "../../main/engines/cassandra/readings/probes";
+import type { CassandraProbes } from "../../main/engines/cassandra/reading/probes";
 import { decommissionNode } from "../../main/engines/cassandra/recovery/decommission";
 import type { cassandraSettings, CassandraMemberConfig } from "../../main/engines/cassandra/settings";
 import type { CassandraSnapshot } from "../../main/engines/cassandra/snapshot";

@@ -1,7 +1,7 @@
 import type { Engine } from "../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../main/engines/api/member";
 import { hbase } from "../../main/engines/hbase";
-import type { HbaseProbes } from "../../main/engines/hbase/probes";
+import type { HbaseProbes } from "../../main/engines/hbase/reading/probes";
 import type { hbaseSettings } from "../../main/engines/hbase/settings";
 import type { HbaseSnapshot } from "../../main/engines/hbase/snapshot";
 import type { Reading } from "../../main/remote/probe/probe";

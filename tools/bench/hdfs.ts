@@ -1,7 +1,7 @@
 import type { Engine } from "../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../main/engines/api/member";
 import { hdfs } from "../../main/engines/hdfs";
-import type { HdfsProbes } from "../../main/engines/hdfs/readings/probes";
+import type { HdfsProbes } from "../../main/engines/hdfs/reading/probes";
 import type { hdfsSettings, HdfsMemberConfig } from "../../main/engines/hdfs/settings";
 import type { HdfsSnapshot } from "../../main/engines/hdfs/snapshot";
 import { readResponse, replayCase } from "../record/case";

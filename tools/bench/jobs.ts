@@ -6,7 +6,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { JobsOverview } from "../../contract/model/jobs";
 import type { AskHost } from "../../main/engines/api/jobs";
 import { createYarnJobSource } from "../../main/engines/shared/yarn-applications/runs";
-import { parseYarnRestResponse } from "../../main/engines/yarn/web-service";
+import { parseYarnRestResponse } from "../../main/engines/yarn/reading/web-service";
 import { buildJobsOverview } from "../../main/monitor/jobs/overview";
 import { createJobTracker } from "../../main/monitor/jobs/tracker";
 import type { HttpLogin, Probe, Reading } from "../../main/remote/probe/probe";

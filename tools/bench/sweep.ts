@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { homedir, tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../main/base/clock";
-import { linuxProbes } from "../../main/engines/linux/probes";
+import { linuxProbes } from "../../main/engines/linux/reading/probes";
 import { createProbeRunner } from "../../main/remote/probe/run-probes";
 import { createServiceClient } from "../../main/remote/probe/wire/wire";
 import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-helpers";

@@ -1,7 +1,7 @@
 import type { Engine } from "../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../main/engines/api/member";
 import { yarn } from "../../main/engines/yarn";
-import type { YarnProbes } from "../../main/engines/yarn/probes";
+import type { YarnProbes } from "../../main/engines/yarn/reading/probes";
 import type { yarnSettings } from "../../main/engines/yarn/settings";
 import type { YarnSnapshot } from "../../main/engines/yarn/snapshot";
 import { replayCase } from "../record/case";

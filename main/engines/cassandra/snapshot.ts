@@ -6,12 +6,12 @@ import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";
 import { findMostReportedValue } from "../shared/majority";
-import { useJmxForUnreadTables } from "./readings/missing-tables";
-import type { CassandraProbes } from "./readings/probes";
-import type { Keyspace, CassandraNodeConfigValues, CassandraTable, RingNodeDetails } from "./readings/parsers";
-import { computeReplicas, buildRing, type ReplicasByRange, type Ring } from "./ring";
+import { useJmxForUnreadTables } from "./reading/missing-tables";
+import type { CassandraProbes } from "./reading/probes";
+import type { Keyspace, CassandraNodeConfigValues, CassandraTable, RingNodeDetails } from "./reading/parsers";
+import { computeReplicas, buildRing, type ReplicasByRange, type Ring } from "./model/ring";
 import type { CassandraMemberConfig, cassandraSettings } from "./settings";
-import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./peer-status";
+import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./model/peer-status";
 
 type NodeReadings = MemberProbeResults<typeof cassandraSettings, CassandraProbes>;
 

@@ -11,17 +11,17 @@ import {
 import { isCrashLooping } from "../shared/process/process-liveness";
 import type { QuorumAdapter } from "../shared/quorum/voting";
 import { countMajority } from "../shared/quorum/voter-start";
-import type { ManagedLayout, SearchProbes } from "./probes";
-import { type ClusterSettings, listAwarenessAttributes } from "./readings/cluster-settings";
-import type { ClusterView } from "./readings/node";
-import { getValue, splitList } from "./readings/response";
+import type { ManagedLayout, SearchProbes } from "./reading/probes";
+import { type ClusterSettings, listAwarenessAttributes } from "./reading/cluster-settings";
+import type { ClusterView } from "./reading/node";
+import { getValue, splitList } from "./reading/response";
 import {
   type EventSample,
   type RecentEvents,
   advanceEventSample,
   eventMemorySchema,
   summarizeRecentEvents,
-} from "./recent-events";
+} from "./model/recent-events";
 import type { SearchMemberConfig, searchSettings } from "./settings";
 
 /** A node that is `outside` responds, but is no part of the cluster that has the master. */

@@ -4,7 +4,7 @@ import { computeQuantileBetweenScrapes, type HistogramBucket } from "../../remot
 import type { Reading } from "../../remote/probe/probe";
 import type { MemberProbeResults } from "../api/member";
 import { type WorkIncrease, compareReadings, sumOver } from "../shared/load/increases";
-import { compareCalls } from "./calls";
+import { compareCalls } from "./reading/calls";
 import {
   classifyUnresponsiveMember,
   listMembersInUnknownState,
@@ -13,8 +13,8 @@ import {
 import { isCrashLooping, type ProcessRunningState } from "../shared/process/process-liveness";
 import { findMostReportedValue } from "../shared/majority";
 import type { QuorumAdapter } from "../shared/quorum/voting";
-import { measureLeaderStallMs } from "./stalled-writes";
-import type { DataDirectory, DataDirectoryRenamePermission, DataDirectorySpace } from "./directory";
+import { measureLeaderStallMs } from "./model/stalled-writes";
+import type { DataDirectory, DataDirectoryRenamePermission, DataDirectorySpace } from "./reading/directory";
 import {
   leaderChangeSampleIntervalMs,
   type LeaderChangeSample,
@@ -23,7 +23,7 @@ import {
   type EtcdMemberListEntry,
   type MemberMetrics,
   type MemberStatus,
-} from "./probes";
+} from "./reading/probes";
 import type { EtcdMemberConfig, etcdSettings } from "./settings";
 
 /**

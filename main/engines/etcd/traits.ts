@@ -1,6 +1,6 @@
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { collectMetricTraits } from "../shared/views/metric-table";
-import { etcdMetrics } from "./metrics";
+import { etcdMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   "full-copies": ["etcd/title"],

@@ -1,95 +1,96 @@
+// Reads Flink's jobs as runs.
+import type { JobRun, JobTask, RunProfile } from "../../../contract/model/jobs";
+import type { JsonFieldReader } from "../../remote/probe/parse/json";
+import type { AskHost, JobSource, ReportedRun } from "../api/jobs";
+import { findStraggler } from "../shared/job-runs/straggler";
+import { formatPageUrl, readJson, type WebServer } from "../shared/job-runs/web-server";
 import { getDetailValue } from "../shared/rest/details";
-import type { CheckpointConfiguration, RememberedJob } from "./memory";
-import type { CheckpointStatistics, FlinkSnapshot, Job } from "./model";
-import { isJobLost } from "./remember-jobs";
-import { shortenJobId } from "./rest/jobs";
-import { listActiveJobs } from "./snapshot";
-import { memoizeByObject } from "../shared/memoize";
+import type { FlinkSnapshot, Job } from "./model/types";
 
-/** A job that has not ended, with what is remembered about it. */
-export interface ActiveJob extends Job {
-  readonly remembered: RememberedJob;
-  /** Null if the job has no periodic checkpoints, or if they could not be read. */
-  readonly periodic: {
-    readonly statistics: CheckpointStatistics;
-    readonly configuration: CheckpointConfiguration & { readonly intervalMs: number };
-    readonly takenAtMs: number;
-  } | null;
+interface MeasuredVertex {
+  readonly id: string;
+  readonly runMs: number;
+  /** Zero unless it is a source. */
+  readonly inputRecords: number;
 }
 
-/** The result is cached, because every rule goes through the jobs, and there may be hundreds. */
-export const listActiveJobsWithMemory = memoizeByObject((snapshot: FlinkSnapshot): readonly ActiveJob[] => {
-  const byId = new Map(snapshot.rememberedJobs.map((job) => [job.id, job]));
-  return listActiveJobs(snapshot).flatMap((job) => {
-    const remembered = byId.get(job.id);
-    return remembered === undefined ? [] : [{ ...job, remembered, periodic: findPeriodicCheckpoints(job) }];
-  });
-});
+const outcomesByState: Readonly<Record<string, JobRun["outcome"]>> = {
+  FINISHED: "succeeded",
+  FAILED: "failed",
+  CANCELED: "killed",
+};
 
-function findPeriodicCheckpoints({ checkpoints, checkpointConfiguration }: Job): ActiveJob["periodic"] {
-  const configuration = getDetailValue(checkpointConfiguration);
-  if (checkpoints.kind !== "value" || checkpoints.value === null || configuration?.intervalMs == null) return null;
-  const { intervalMs } = configuration;
+/** The poll has read the list already. */
+export function findFlinkJobSource(snapshot: FlinkSnapshot): JobSource | null {
+  const { endpoint, rememberedJobs } = snapshot;
+  const jobs = getDetailValue(snapshot.report)?.jobs;
+  if (endpoint === null || jobs === undefined) return null;
+  const isBatch = ({ id, graph }: Job): boolean =>
+    getDetailValue(graph)?.isBatch ?? rememberedJobs.some((one) => one.id === id && one.isBatch);
+  // Flink does not record who submitted a job. It runs as the cluster's account.
+  const owner = snapshot.members.find(({ member }) => member === endpoint.member)?.memberConfig.settings.account ?? "";
+  const listRuns = (): ReportedRun[] => jobs.map((job) => toRun(endpoint, job, { owner, isBatch: isBatch(job) }));
+  return () => Promise.resolve({ kind: "value", value: listRuns() });
+}
+
+function toRun(server: WebServer, job: Job, { owner, isBatch }: { owner: string; isBatch: boolean }): ReportedRun {
+  const { id, name, state, hasEnded, tasks } = job;
+  const isWaiting = tasks.running + tasks.finished === 0;
   return {
-    statistics: checkpoints.value,
-    configuration: { ...configuration, intervalMs },
-    takenAtMs: checkpoints.takenAtMs,
+    // An application cluster gives every submission of a job the same ID.
+    id: /^(?:0{8}|f{8})/.test(id) ? `${id}-${job.startTime}` : id,
+    ...{ name, owner, queue: "", attemptCount: null, memoryMbSeconds: null, diagnostics: "" },
+    ...{ submittedAt: job.startedAtMs, startedAt: null, endedAt: hasEnded ? job.changedAtMs : null },
+    outcome: outcomesByState[state] ?? (isWaiting ? "waiting" : "running"),
+    ...(!isBatch && state !== "FINISHED" && { isStream: true }),
+    lookAt: formatPageUrl(server, `/jobs/${id}${hasEnded ? "/exceptions" : ""}`),
+    readProfile: (ask) => readProfile(ask, server, job),
+    async *readLogs(ask) {
+      const trace = await readJson(ask, server, `/jobs/${id}/exceptions?maxExceptions=1`, parseLastTrace);
+      if (trace !== null) yield trace;
+    },
   };
 }
 
-/**
- * Returns the age of the checkpoint from which the job would restart, at the time when its checkpoints were read. A job
- * that has neither completed nor restored one would repeat everything since its start. Returns null if the age is
- * unknown.
- */
-export function computeCheckpointAgeMs({ periodic, remembered, startedAtMs }: ActiveJob): number | null {
-  if (periodic === null) return null;
-  const { completed, restored } = periodic.statistics;
-  const restoredPoint = [remembered.checkpoint, remembered.savepoint].find(
-    (one) => one !== null && one.path === restored?.path,
+async function readProfile(ask: AskHost, server: WebServer, { id, state }: Job): Promise<RunProfile | null> {
+  const vertices = await readJson(ask, server, `/jobs/${id}`, parseVertices);
+  const [longest] = vertices?.toSorted((one, other) => other.runMs - one.runMs) ?? [];
+  if (vertices === null || longest === undefined) return null;
+  const amount = vertices.reduce((sum, { inputRecords }) => sum + inputRecords, 0);
+  const input = { amount, unit: "records", isWhole: state === "FINISHED" } as const;
+  const straggler = await readJson(
+    ask,
+    server,
+    `/jobs/${id}/vertices/${encodeURIComponent(longest.id)}`,
+    parseStraggler,
   );
-  const sinceMs =
-    completed?.triggeredAtMs ?? (restored === null ? startedAtMs : (restoredPoint?.triggeredAtMs ?? null));
-  return sinceMs === null ? null : Math.max(0, periodic.takenAtMs - sinceMs);
+  return { ...(amount > 0 && { input }), ...straggler };
 }
 
-export function isStreaming({ graph, remembered }: ActiveJob): boolean {
-  return !(getDetailValue(graph)?.isBatch ?? remembered.isBatch);
+function parseLastTrace(json: JsonFieldReader): string | null {
+  return json.object("exceptionHistory").objects("entries")[0]?.text("stacktrace") ?? null;
 }
 
-/** Names the jobs for tables and charts. A name that several jobs have is followed by the start of the job's ID. */
-export function createJobNamer(jobs: readonly Pick<Job, "id" | "name">[]): (job: Pick<Job, "id" | "name">) => string {
-  const idsByName = new Map<string, Set<string>>();
-  for (const { id, name } of jobs) idsByName.set(name, (idsByName.get(name) ?? new Set<string>()).add(id));
-  return ({ id, name }) => {
-    const ids = idsByName.get(name) ?? new Set();
-    const isShared = ids.size > (ids.has(id) ? 1 : 0);
-    return name === "" || isShared ? `${name} (${shortenJobId(id)})` : name;
-  };
+function parseVertices(json: JsonFieldReader): readonly MeasuredVertex[] {
+  const nodes = json.objectOrNull("plan")?.objects("nodes") ?? [];
+  const sources = new Set(nodes.filter((node) => node.objects("inputs").length === 0).map((node) => node.text("id")));
+  return json.objects("vertices").map((vertex) => ({
+    id: vertex.text("id"),
+    runMs: vertex.number("duration"),
+    inputRecords: sources.has(vertex.text("id")) ? vertex.object("metrics").number("write-records") : 0,
+  }));
 }
 
-/** Names jobs in a sentence. */
-export function formatJobNames(jobs: readonly Pick<Job, "id" | "name">[]): string {
-  return jobs.map(createJobNamer(jobs)).join(", ");
-}
-
-const getFindingNamer = memoizeByObject(({ rememberedJobs }: FlinkSnapshot) =>
-  createJobNamer(rememberedJobs.filter((one) => one.outcome === "active" || isJobLost(one))),
-);
-
-/** Names a job in a finding, with the start of its ID if another job that runs or is lost has the same name. */
-export function nameJobInFinding(snapshot: FlinkSnapshot, job: Pick<Job, "id" | "name">): string {
-  return getFindingNamer(snapshot)(job);
-}
-
-/**
- * Creates a function that finds the job that wrote a checkpoint or savepoint. A checkpoint's path has the job's ID, and a
- * savepoint's name has its first six digits, which application mode can make the same for all jobs.
- */
-export function createStateOwnerFinder<T extends Pick<Job, "id">>(jobs: readonly T[]): (path: string) => T | undefined {
-  const byMark = new Map(jobs.flatMap((job) => [job.id, job.id.slice(0, 6)].map((mark) => [mark, job] as const)));
-  return (path) => {
-    const [, id, start] = /\/([0-9a-f]{32})\/chk-\d+|\/savepoint-(?!0{6}|f{6})([0-9a-f]{6})-/.exec(path) ?? [];
-    return byMark.get(id ?? start ?? "");
-  };
+function parseStraggler(json: JsonFieldReader): Pick<RunProfile, "straggler"> {
+  const select = (status: string): JobTask[] =>
+    json
+      .objects("subtasks")
+      .filter((subtask) => subtask.text("status") === status)
+      .map((subtask) => ({
+        // Flink 2 has only the endpoint.
+        host: (subtask.textOrNull("endpoint") ?? subtask.text("host")).replace(/:\d+$/, ""),
+        runMs: subtask.number("duration"),
+        records: subtask.object("metrics").number("read-records") || null,
+      }));
+  return findStraggler(select("FINISHED"), select("RUNNING"));
 }

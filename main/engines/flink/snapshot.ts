@@ -5,10 +5,10 @@ import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";
 import { type Detail, getDetailValue } from "../shared/rest/details";
-import { isSameAddress } from "./election";
-import { findOtherClusterReason } from "./identity";
-import { determineStandaloneLeader, determineYarnLeader, selectElection } from "./leadership";
-import { parseFlinkMemory, type FlinkMemory } from "./memory";
+import { isSameAddress } from "./reading/election";
+import { findOtherClusterReason } from "./model/identity";
+import { determineStandaloneLeader, determineYarnLeader, selectElection } from "./model/leadership";
+import { parseFlinkMemory, type FlinkMemory } from "./model/memory";
 import type {
   ApplicationObserver,
   ClusterReport,
@@ -20,13 +20,13 @@ import type {
   TaskManager,
   TaskManagerRegistration,
   YarnStatus,
-} from "./model";
-import { updateOngoingStates } from "./ongoing";
-import type { FlinkProbes } from "./probes";
-import { endJobsWithApplications, updateRememberedJobs } from "./remember-jobs";
+} from "./model/types";
+import { updateOngoingStates } from "./model/ongoing";
+import type { FlinkProbes } from "./reading/probes";
+import { endJobsWithApplications, updateRememberedJobs } from "./model/remember-jobs";
 import { buildRestLogin, type flinkSettings } from "./settings";
-import { matchTaskManagers, type TaskManagerProcess } from "./task-managers";
-import { selectCurrentApplication } from "./yarn-application";
+import { matchTaskManagers, type TaskManagerProcess } from "./model/task-managers";
+import { selectCurrentApplication } from "./reading/yarn-application";
 
 export type { FlinkSnapshot };
 

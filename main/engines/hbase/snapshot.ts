@@ -8,9 +8,9 @@ import { createRecentEvents, type RecentEvents } from "../shared/health/recent-e
 import { createStateTimers, type StateTimers } from "../shared/health/state-timers";
 import { isCrashLooping } from "../shared/process/process-liveness";
 import { createCounterRates, type CounterRates } from "../shared/views/counter-rates";
-import { getValue, type HbaseProbes, type HbaseReadings } from "./probes";
-import type { MasterMetrics } from "./readings/beans";
-import { getServerAddress, type ClusterStatus, type Procedure } from "./readings/rpc";
+import { getValue, type HbaseProbes, type HbaseReadings } from "./reading/probes";
+import type { MasterMetrics } from "./reading/beans";
+import { getServerAddress, type ClusterStatus, type Procedure } from "./reading/rpc";
 import { getDaemonKind, type DaemonKind, type HbaseMemberConfig, type hbaseSettings } from "./settings";
 
 export interface Daemon extends BaseDaemonStatus<HbaseMemberConfig> {

@@ -1,5 +1,5 @@
-import { findings } from "./findings";
-import { totals } from "./totals";
+import { findings } from "./health/findings";
+import { totals } from "./health/totals";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -7,23 +7,23 @@ import { createConditionEvaluator } from "../api/recovery";
 import { groupDaemonsByKind } from "../shared/daemons/daemon-groups";
 import { daemonMessages } from "../shared/daemons/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
-import { listHivePorts } from "./client-ports";
-import { hiveDiagnostics } from "./diagnostics";
+import { listHivePorts } from "./clients/ports";
+import { hiveDiagnostics } from "./health/diagnostics";
 import { hiveDiscovery } from "./discovery";
-import { hiveComparison } from "./drift";
-import { hiveLogs } from "./logs";
-import { createHiveProbes, getValue } from "./probes";
-import { hiveEvaluators, restartDaemon, rollingRestart, startCluster, stopCluster } from "./recoveries";
-import { hiveSafetyFacts } from "./safety";
+import { hiveComparison } from "./verify";
+import { hiveLogs } from "./health/logs";
+import { createHiveProbes, getValue } from "./reading/probes";
+import { hiveEvaluators, restartDaemon, rollingRestart, startCluster, stopCluster } from "./recovery";
+import { hiveSafetyFacts } from "./recovery/safety";
 import { hiveSettings, listHiveDependencies, serviceNames } from "./settings";
 import { buildHiveSnapshot } from "./snapshot";
-import { assessHiveFailureImpact, assessHiveTolerance } from "./tolerance";
-import { assessHiveBalance } from "./balance";
-import { assessHiveConsistency } from "./consistency";
-import { listHiveMembers } from "./members";
+import { assessHiveFailureImpact, assessHiveTolerance } from "./model/tolerance";
+import { assessHiveBalance } from "./views/balance";
+import { assessHiveConsistency } from "./views/consistency";
+import { listHiveMembers } from "./views/members";
 import { traits } from "./traits";
-import { describeBeeline } from "./client-program";
-import { keyMetrics } from "./metrics";
+import { describeBeeline } from "./clients/program";
+import { keyMetrics } from "./views/metrics";
 
 /** The engine for Apache Hive's metastore and HiveServer2. */
 export const hive = defineEngine({

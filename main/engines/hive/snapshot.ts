@@ -9,8 +9,8 @@ import { createStateTimers, type StateTimers } from "../shared/health/state-time
 import { isLoopback } from "../shared/network/loopback";
 import { classifyUnresponsiveMember, isMemberStateUnknown } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";
-import { getValue, type HiveProbes, type HiveReadings } from "./probes";
-import type { Compaction } from "./readings";
+import { getValue, type HiveProbes, type HiveReadings } from "./reading/probes";
+import type { Compaction } from "./reading/parsers";
 import { getDaemonKind, type DaemonKind, type HiveMemberConfig, type hiveSettings } from "./settings";
 
 /** A daemon is `starting` while its process runs and its port is closed. */

@@ -1,6 +1,6 @@
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { collectMetricTraits } from "../shared/views/metric-table";
-import { hiveMetrics } from "./metrics";
+import { hiveMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   "no-data": ["hive/title"],

@@ -7,21 +7,21 @@ import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../sha
 import { isCrashLooping, type ProcessRunningState } from "../shared/process/process-liveness";
 import { findMajorityValue, findMostReportedValue } from "../shared/majority";
 import { compareVersionToBound } from "../shared/versions";
-import type { LogDisks } from "./placement/disk-space";
-import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./readings/group-parsers";
-import { listConsumerGroups, listCurrentGroupStates, type ConsumerGroup } from "./groups";
-import { isSamePartition, formatPartitionName } from "./readings/parsers";
-import type { ClientFacingSettings } from "./listeners";
-import { listLeaderlessPartitions, type OfflinePartition } from "./offline";
-import type { LogDirectoryDiskState } from "./readings/on-disk";
+import type { LogDisks } from "./recovery/placement/disk-space";
+import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./reading/group-parsers";
+import { listConsumerGroups, listCurrentGroupStates, type ConsumerGroup } from "./model/groups";
+import { isSamePartition, formatPartitionName } from "./reading/parsers";
+import type { ClientFacingSettings } from "./reading/listeners";
+import { listLeaderlessPartitions, type OfflinePartition } from "./model/offline";
+import type { LogDirectoryDiskState } from "./reading/on-disk";
 import {
   countPartitionsPerBroker,
   emptyPartitionCounts,
   type BrokerPartitionCounts,
   type PartitionWithIsrStatus,
-} from "./partitions";
+} from "./model/partitions";
 import type { BlockedThreads } from "../shared/process/blocked-threads";
-import type { KafkaProbes } from "./readings/probes";
+import type { KafkaProbes } from "./reading/probes";
 import type {
   TopicConfigs,
   KafkaClusterMetadata,
@@ -31,18 +31,18 @@ import type {
   ControllerQuorum,
   ClusterDescription,
   ReplicationThrottleSetting,
-} from "./readings/parsers";
-import { trackRejoins, type RejoinHistory } from "./rejoins";
-import { computeRackDistribution, type RackDistribution } from "./placement/racks";
+} from "./reading/parsers";
+import { trackRejoins, type RejoinHistory } from "./model/rejoins";
+import { computeRackDistribution, type RackDistribution } from "./recovery/placement/racks";
 import type { KafkaMemberConfig, kafkaSettings } from "./settings";
-import { formatTruncatedList } from "./name-lists";
-import type { TransactionSeenByPartitionLeader } from "./readings/transaction-parsers";
-import { listOpenTransactions, type OpenTransaction } from "./transactions";
-import type { SentBytesByInterface, TrafficCounters } from "./views/traffic";
-import { computeRatePerSecond, computeDiskReadDelta, type ProcessResourceUsage } from "./views/usage";
-import type { ServerVersions } from "./versions";
+import { formatTruncatedList } from "./model/name-lists";
+import type { TransactionSeenByPartitionLeader } from "./reading/transaction-parsers";
+import { listOpenTransactions, type OpenTransaction } from "./model/transactions";
+import type { SentBytesByInterface, TrafficCounters } from "./reading/traffic";
+import { computeRatePerSecond, computeDiskReadDelta, type ProcessResourceUsage } from "./reading/usage";
+import type { ServerVersions } from "./reading/versions";
 import { findZooKeeperOutage } from "../shared/quorum/zookeeper-status";
-import { listZooKeeperServerStatuses, type ZooKeeperServerStatus } from "./zookeeper";
+import { listZooKeeperServerStatuses, type ZooKeeperServerStatus } from "./reading/zookeeper";
 
 /**
  * The current state of a server. A fenced broker is running and responding, but the controllers have taken it out of

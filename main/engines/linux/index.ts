@@ -3,15 +3,15 @@ import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
 import { listFigures } from "../shared/views/metric-table";
 import { createMissingMetric } from "../shared/views/metric-values";
-import { findings } from "./findings";
-import { totals } from "./totals";
+import { findings } from "./health/findings";
+import { totals } from "./health/totals";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { linuxProbes } from "./probes";
+import { linuxProbes } from "./reading/probes";
 import { buildHostsSnapshot } from "./snapshot";
 import { traits } from "./traits";
-import { listLargestDisks } from "./disks";
-import { hostMetrics } from "./metrics";
+import { listLargestDisks } from "./views/disks";
+import { hostMetrics } from "./views/metrics";
 
 const messages = { en, "zh-CN": zhCN };
 

@@ -3,8 +3,8 @@ import type { ProgramUsage } from "../../../contract/model/activity";
 import type { Reachability } from "../../../contract/model/health";
 import type { MemberProbeResults, SettingFields } from "../api/member";
 import type { Reading, Readings } from "../../remote/probe/probe";
-import type { HostTimeAndResourceUsage, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
-import { measurePrograms } from "./programs";
+import type { HostTimeAndResourceUsage, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./reading/probes";
+import { measurePrograms } from "./activity/programs";
 
 /** The probe results of one host. Each result holds either a value or the reason why the probe failed. */
 export interface HostSnapshot {

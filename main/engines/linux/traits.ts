@@ -1,5 +1,5 @@
 import { declareTraits } from "../api/traits";
 import { collectMetricTraits } from "../shared/views/metric-table";
-import { hostMetrics } from "./metrics";
+import { hostMetrics } from "./views/metrics";
 
 export const traits = declareTraits("linux", {}, collectMetricTraits(hostMetrics));

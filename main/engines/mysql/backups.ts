@@ -1,13 +1,13 @@
 import type { BackupPart, BackupPositionVerdict, EngineBackups } from "../api/backups";
-import { filterGtidsByServer, hasReachedGtids, subtractGtids, uniteGtids } from "./gtid";
-import type { GtidState } from "./readings/server-state";
+import { filterGtidsByServer, hasReachedGtids, subtractGtids, uniteGtids } from "./model/gtid";
+import type { GtidState } from "./reading/server-state";
 import { findSolePrimary, listRunningServers, type MysqlSnapshot, type RunningServer } from "./snapshot";
 import { parseSqlRows } from "../../remote/probe/parse/rows";
-import { createSqlProbe } from "./readings/sql-probe";
+import { createSqlProbe } from "./reading/sql-probe";
 import { buildMysqlLogin, isInContainer } from "./settings";
 import { mysqlRebuild } from "./recovery/from-backup";
 import { getBinaryLogDirectory } from "./recovery/salvage/scan-log";
-import { otherDatabasesSql } from "./readings/catalog";
+import { otherDatabasesSql } from "./reading/catalog";
 
 /** Asking only for names opens no table. */
 const databasesSql = `SELECT DISTINCT table_schema AS name FROM information_schema.tables

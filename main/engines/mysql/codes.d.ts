@@ -1,7 +1,7 @@
 import type own from "./messages.en.json";
 import type recovery from "./recovery/messages.en.json";
-import type clustered from "./clustered/messages.en.json";
-import type canary from "./canary/messages.en.json";
+import type clustered from "./recovery/clustered/messages.en.json";
+import type canary from "./clients/canary/messages.en.json";
 
 type Codes = typeof own & typeof recovery & typeof clustered & typeof canary;
 

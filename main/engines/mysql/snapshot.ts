@@ -4,13 +4,13 @@ import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import { isLoopback } from "../shared/network/loopback";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";
-import { hasChannelReceived, type ReplicationChannel } from "./readings/channels";
-import { toGtidPosition, uniteGtids, type Gtids } from "./gtid";
-import type { MysqlProbes, MysqlReadings } from "./readings/probes";
+import { hasChannelReceived, type ReplicationChannel } from "./reading/channels";
+import { toGtidPosition, uniteGtids, type Gtids } from "./model/gtid";
+import type { MysqlProbes, MysqlReadings } from "./reading/probes";
 import { recallPrimary, type RememberedPrimary, recallRing, recallActiveMasters } from "./recovery/memory";
-import { acceptsWrites, type GtidState, type ServerVariables } from "./readings/server-state";
+import { acceptsWrites, type GtidState, type ServerVariables } from "./reading/server-state";
 import type { MysqlMemberConfig, mysqlSettings } from "./settings";
-import { isLinkTestHarmful } from "./refused-logins";
+import { isLinkTestHarmful } from "./model/refused-logins";
 
 /** The three readings without which a server's role is unknown. */
 export interface ServerState extends ServerVariables {

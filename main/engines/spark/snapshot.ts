@@ -7,15 +7,15 @@ import { findActiveMaster } from "../shared/daemons/masters";
 import { parseAddress, splitCommaList } from "../shared/hadoop/configuration";
 import { isLoopback } from "../shared/network/loopback";
 import { isCrashLooping } from "../shared/process/process-liveness";
-import { type Application, buildApplication } from "./application-state";
-import { type SparkProbes, type SparkReadings, getValue, maxOpenLogs } from "./probes";
-import { type RecoveryStore, type SparkConfiguration, readRecoveryStore } from "./readings/configuration";
-import type { ListedWorker, MasterStatus } from "./readings/daemons";
+import { type Application, buildApplication } from "./model/application-state";
+import { type SparkProbes, type SparkReadings, getValue, maxOpenLogs } from "./reading/probes";
+import { type RecoveryStore, type SparkConfiguration, readRecoveryStore } from "./reading/configuration";
+import type { ListedWorker, MasterStatus } from "./reading/daemons";
 import { type SparkMemberConfig, type SparkMemberKind, getMemberKind, type sparkSettings } from "./settings";
 import { type StateTimers, createStateTimers } from "../shared/health/state-timers";
 import { createCounterRates } from "../shared/views/counter-rates";
-import { driverPollMs } from "./readings/applications";
-import { measureTaskRate } from "./task-rate";
+import { driverPollMs } from "./reading/applications";
+import { measureTaskRate } from "./model/task-rate";
 import type { Message } from "../../../contract/i18n/message";
 
 export interface SparkMember extends BaseDaemonStatus<SparkMemberConfig> {

@@ -8,8 +8,8 @@ import { isCrashLooping } from "../shared/process/process-liveness";
 import { findActiveMaster, listActiveMasters } from "../shared/daemons/masters";
 import { combineStartFiles } from "../shared/hadoop/start-files/probes";
 import { getDaemonState } from "../shared/daemons/daemon-state";
-import type { NodeManagerStatus } from "./node-manager";
-import type { YarnProbes } from "./probes";
+import type { NodeManagerStatus } from "./reading/node-manager";
+import type { YarnProbes } from "./reading/probes";
 import type {
   YarnClusterInfo,
   ListedApplication,
@@ -17,11 +17,11 @@ import type {
   ResourceManagerStatus,
   PendingApplication,
   RunningApplication,
-} from "./resource-manager";
+} from "./reading/resource-manager";
 import type { YarnDaemonKind, YarnMemberConfig, yarnSettings } from "./settings";
-import { detectStalledStateStore, type StoreStall } from "./stalled-writes";
-import { getYarnFileSpec } from "./safety/file-spec";
-import type { LoadedQueue } from "./safety/loaded-queues";
+import { detectStalledStateStore, type StoreStall } from "./model/stalled-writes";
+import { getYarnFileSpec } from "./recovery/safety/file-spec";
+import type { LoadedQueue } from "./recovery/safety/loaded-queues";
 import type { DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import { memoizeByObject } from "../shared/memoize";
 import { createJmxRates, measureJmxRate } from "../shared/hadoop/jmx-rates";

@@ -1,7 +1,7 @@
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { daemonTraits } from "../shared/daemons/traits";
 import { collectMetricTraits } from "../shared/views/metric-table";
-import { nodeManagerMetrics, resourceManagerMetrics } from "./metrics";
+import { nodeManagerMetrics, resourceManagerMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   "no-data": ["yarn/title"],

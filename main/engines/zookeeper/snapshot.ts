@@ -17,10 +17,14 @@ import type {
   ZookeeperOnDiskState,
   SrvrCommandOutput,
   ZookeeperProbes,
-} from "./probes";
-import { formatServerListsForComparison, type EnsembleServerEntry, type EnsembleMembership } from "./server-lines";
+} from "./reading/probes";
+import {
+  formatServerListsForComparison,
+  type EnsembleServerEntry,
+  type EnsembleMembership,
+} from "./reading/server-lines";
 import type { ZookeeperMemberConfig, zookeeperSettings } from "./settings";
-import { findStandaloneStall, type StandaloneStall } from "./standalone-stall";
+import { findStandaloneStall, type StandaloneStall } from "./model/standalone-stall";
 
 /**
  * A server's current state. A `waiting` server is running and answers `ruok`, but serves no clients because it is

@@ -1,6 +1,6 @@
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { collectMetricTraits } from "../shared/views/metric-table";
-import { zookeeperMetrics } from "./metrics";
+import { zookeeperMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   copies: ["zookeeper/table.transactions"],

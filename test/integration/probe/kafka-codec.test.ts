@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { metadataResponseFields } from "../../../main/engines/kafka/readings/parsers";
+import { metadataResponseFields } from "../../../main/engines/kafka/reading/parsers";
 import { decodeResponse, decodeResponseToJson } from "../../../main/remote/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { createPostgresqlProbes } from "../../../main/engines/postgresql/replication/readings/probes";
+import { createPostgresqlProbes } from "../../../main/engines/postgresql/replication/reading/probes";
 import { postgresqlSettings } from "../../../main/engines/postgresql/replication/settings";
 import { buildCancelSql } from "../../../main/engines/postgresql/server/activity/cancel-statements";
 import { parseLoggedError } from "../../../main/engines/postgresql/server/activity/logged-errors";

@@ -11,8 +11,8 @@ import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { createFakePasswords, trustAllCertificates } from "../../support/wire-helpers";
 import { createSshFixture, isSshdMissing, type SshFixture } from "../ssh/real-node";
-import { parametersSql, parseParameters } from "../../../main/engines/postgresql/server/parameters";
-import { createWorkProbe } from "../../../main/engines/postgresql/server/work-in-flight";
+import { parametersSql, parseParameters } from "../../../main/engines/postgresql/server/reading/parameters";
+import { createWorkProbe } from "../../../main/engines/postgresql/server/recovery/work-in-flight";
 import { loginIntervalMs } from "../../../main/remote/probe/wire/session-cache";
 
 /** PostgreSQL refuses to run as root. */

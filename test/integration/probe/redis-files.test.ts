@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { listRedisStartChecks } from "../../../main/engines/redis/server/next-start/checks";
-import { createFilesProbe } from "../../../main/engines/redis/server/next-start/server-files";
-import { createSetupProbes } from "../../../main/engines/redis/server/takeover/probes";
+import { listRedisStartChecks } from "../../../main/engines/redis/server/recovery/next-start/checks";
+import { createFilesProbe } from "../../../main/engines/redis/server/recovery/next-start/server-files";
+import { createSetupProbes } from "../../../main/engines/redis/server/recovery/takeover/probes";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../../tools/lab/redis-process";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/base/clock";
 import { redisClusterEngine } from "../../../main/engines/redis/cluster";
-import { createRedisClusterProbes } from "../../../main/engines/redis/cluster/probes";
+import { createRedisClusterProbes } from "../../../main/engines/redis/cluster/reading/probes";
 import { buildMemberConfig } from "../../../main/fleet/inventory/gather";
 import { parseRedisInfo } from "../../../main/remote/probe/parse/redis-info";
 import type { RedisCall } from "../../../main/remote/probe/probe";

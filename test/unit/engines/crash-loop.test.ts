@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseLiveness as parsePostmaster } from "../../../main/engines/postgresql/replication/readings/on-disk";
+import { parseLiveness as parsePostmaster } from "../../../main/engines/postgresql/replication/reading/on-disk";
 import { isCrashLooping, parseLiveness } from "../../../main/engines/shared/process/process-liveness";
 
 const stat = (pid, startSeconds) => `${pid} (x) S${" 0".repeat(18)} ${startSeconds * 100} 0`;

@@ -19,7 +19,9 @@ function run(script: string, programs: Record<string, string>, input = "") {
 it("measures three terabytes of data", () => {
   const programs = { du: "echo 3221225473 data", df: "printf 'head\\n/dev/sda 9 8 1 90%% /\\n'" };
   expect(run(lacksSpaceScript, programs)).toMatchObject({ status: 0, stderr: "" });
-  expect(run('. "$main/engines/postgresql/server/measure-data.sh"', programs).stdout).toContain("tables 3221225473\n");
+  expect(run('. "$main/engines/postgresql/server/reading/measure-data.sh"', programs).stdout).toContain(
+    "tables 3221225473\n",
+  );
 });
 
 it("tells the tables of a binary log apart when their numbers are large", () => {

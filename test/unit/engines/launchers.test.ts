@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
 import { buildProcessMatcher, mainClasses } from "../../../main/engines/hbase/settings";
-import { detectControl } from "../../../main/engines/hive/launch";
+import { detectControl } from "../../../main/engines/hive/discovery/launch";
 import { buildPostgresStartCommand } from "../../../main/engines/postgresql/replication/recovery/pg-ctl";
 import {
   buildLaunchCommand,

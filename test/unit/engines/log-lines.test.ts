@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { etcdLogs } from "../../../main/engines/etcd/logs";
-import { zookeeperLogs } from "../../../main/engines/zookeeper/logs";
+import { etcdLogs } from "../../../main/engines/etcd/health/logs";
+import { zookeeperLogs } from "../../../main/engines/zookeeper/health/logs";
 
 /** Real log lines from etcd 3.4.23 and ZooKeeper 3.8.0 on Debian 12. */
 const etcdLines: readonly (readonly [string, string])[] = [

@@ -9,7 +9,7 @@ import { findFailoverObjection, shouldOfferStartCheck, turnsOnFailover } from ".
 import { listStartCheckFindings } from "../../../main/operations/automatic/start-check";
 import { buildCheckScript } from "../../../main/engines/shared/start/peer-check/script";
 import { replayCase } from "../../../tools/record/case";
-import { openEngine } from "./redis-support";
+import { openEngine } from "./redis/support";
 
 /**
  * Runs the check with peers that give these answers, where an empty one is silence. Its third pause ends it as "waits",

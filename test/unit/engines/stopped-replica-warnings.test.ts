@@ -6,18 +6,18 @@ import type { PlannedSteps } from "../../../main/engines/api/recovery";
 import {
   createPostgresqlProbes,
   type PostgresqlProbes,
-} from "../../../main/engines/postgresql/replication/readings/probes";
+} from "../../../main/engines/postgresql/replication/reading/probes";
 import {
   failoverAction,
   operatorAttestedFailoverAction,
 } from "../../../main/engines/postgresql/replication/recovery/failover";
 import { postgresqlSettings } from "../../../main/engines/postgresql/replication/settings";
 import { buildPostgresClusterSnapshot } from "../../../main/engines/postgresql/replication/snapshot";
-import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engines/redis/cluster/probes";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engines/redis/cluster/reading/probes";
 import { forcedFailoverAction } from "../../../main/engines/redis/cluster/recovery/failover";
 import { redisClusterSettings } from "../../../main/engines/redis/cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engines/redis/cluster/snapshot";
-import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/engines/redis/sentinel/probes";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/engines/redis/sentinel/reading/probes";
 import { emergencyFailoverAction } from "../../../main/engines/redis/sentinel/recovery/emergency-failover";
 import { redisSentinelSettings } from "../../../main/engines/redis/sentinel/settings";
 import { buildSentinelSnapshot } from "../../../main/engines/redis/sentinel/snapshot";

@@ -8,7 +8,7 @@ import {
   summarizeMetric,
 } from "../../../contract/logic/statements/key-metrics";
 import { engines } from "../../../tools/setup/all-engines";
-import { measureTransactionRate } from "../../../main/engines/postgresql/server/transaction-rate";
+import { measureTransactionRate } from "../../../main/engines/postgresql/server/reading/transaction-rate";
 import { createCounterRates } from "../../../main/engines/shared/views/counter-rates";
 import { extractMetricSamples } from "../../../main/base/store/metric-samples";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findLimitingTolerance } from "../../../contract/model/tolerance";
-import { countToleratedHostFailures } from "../../../main/engines/redis/server/host-tolerance";
+import { countToleratedHostFailures } from "../../../main/engines/redis/server/model/host-tolerance";
 import { findEngineById } from "../../../main/engines/registry";
 import { replayCase } from "../../../tools/record/case";
 import { assessCase, assessMembers } from "../../../tools/record/evaluate-case";

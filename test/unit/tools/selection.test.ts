@@ -49,7 +49,7 @@ const all = [...engines.flatMap((engine) => defineFile(engine, engine, rows)), .
 const required = findRequiredTests(all, engines);
 const select = (paths: string[] | null, tests = all, wanted = "changed") =>
   [...selectForCi(tests, engines, paths).verdicts].flatMap(([test, verdict]) => (verdict === wanted ? [test] : []));
-const getSource = (engine: string) => `${locateEngine(engine)}/health.ts`;
+const getSource = (engine: string) => `${locateEngine(engine)}/health/findings.ts`;
 
 it.each([
   ["docs/engines/etcd.md", []],

@@ -2,7 +2,7 @@ import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
-import type { RingNodeDetails } from "../readings/parsers";
+import type { RingNodeDetails } from "../reading/parsers";
 import { isServingClients, type CassandraNode, type CassandraSnapshot } from "../snapshot";
 
 const listPeers = ({ readings: { peers } }: CassandraNode): readonly RingNodeDetails[] =>

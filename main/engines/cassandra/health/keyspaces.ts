@@ -2,9 +2,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { ConfirmedOrSuspectedProblem } from "../../api/rules";
-import { repairHistoryTtlMs } from "../repair/repair-history";
-import { listRepairableTables, getLastRepairTime } from "../repair/repair-status";
-import { getReplicationFactor } from "../ring";
+import { repairHistoryTtlMs } from "../model/repair/repair-history";
+import { listRepairableTables, getLastRepairTime } from "../model/repair/repair-status";
+import { getReplicationFactor } from "../model/ring";
 import { listKeyspacesUsedByClients, type CassandraSnapshot } from "../snapshot";
 import { listDataCentresWithoutNodes } from "./service";
 

@@ -1,8 +1,8 @@
 import type { FindingGroup } from "../../api/findings";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
-import { compactionsBehindChecks, memoryCheck } from "../diagnostics";
-import { checkLinksToPeers } from "../diagnostics/gossip";
-import { computeGcPauseShare } from "../readings/jvm";
+import { compactionsBehindChecks, memoryCheck } from "./diagnostics";
+import { checkLinksToPeers } from "./diagnostics/gossip";
+import { computeGcPauseShare } from "../reading/jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 
 /** The number of pending tasks per thread above which a thread pool is reported as backlogged. */

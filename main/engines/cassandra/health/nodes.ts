@@ -7,11 +7,11 @@ import type { DetectedProblem } from "../../api/rules";
 import { serverFindings } from "../../shared/findings";
 import { createProbeFailureRule, createDisagreementRule } from "../../shared/health/member-rule";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
-import { checkGossipLinks, checkGossipLogs } from "../diagnostics/gossip";
-import { withdrawalChecks } from "../diagnostics/withdrawal";
-import { isRemovedFromRing } from "../downtime";
-import { isPeerStatusKnown } from "../peer-status";
-import { isKnownGap } from "../readings/missing-tables";
+import { checkGossipLinks, checkGossipLogs } from "./diagnostics/gossip";
+import { withdrawalChecks } from "./diagnostics/withdrawal";
+import { isRemovedFromRing } from "../model/downtime";
+import { isPeerStatusKnown } from "../model/peer-status";
+import { isKnownGap } from "../reading/missing-tables";
 import { isConfirmedDown, isServingClients, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { defineNodeRule, joinNodeNames } from "./common";
 

@@ -1,9 +1,9 @@
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { selectCoordinatorFirst, refusalSigns } from "../diagnostics";
-import { findGossipState } from "../peer-status";
-import { computeRequestsBetween } from "../readings/jvm";
+import { selectCoordinatorFirst, refusalSigns } from "./diagnostics";
+import { findGossipState } from "../model/peer-status";
+import { computeRequestsBetween } from "../reading/jvm";
 import { isServingClients, type CassandraSnapshot } from "../snapshot";
 
 /** Drivers retry the odd timeout, which any busy ring has. */

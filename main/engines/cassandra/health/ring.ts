@@ -11,8 +11,8 @@ import {
   formatConsistencyLevel,
   countReplicasForLevel,
   getNetworkPartitionSides,
-} from "../availability";
-import { checkGossipLinks, checkGossipLogs } from "../diagnostics/gossip";
+} from "../model/availability";
+import { checkGossipLinks, checkGossipLogs } from "./diagnostics/gossip";
 import { type CassandraSnapshot, isServingClients, listKeyspacesUsedByClients } from "../snapshot";
 import { joinNodeNames, defineNodeRule } from "./common";
 import { areAuthReplicasDown, isClientPortClosed, listDataCentresWithoutNodes } from "./service";

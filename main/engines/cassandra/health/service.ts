@@ -1,8 +1,8 @@
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
-import { withdrawalChecks } from "../diagnostics/withdrawal";
-import { findGossipState } from "../peer-status";
+import { withdrawalChecks } from "./diagnostics/withdrawal";
+import { findGossipState } from "../model/peer-status";
 import { cassandraSettings } from "../settings";
 import {
   isConfirmedDown,

@@ -1,10 +1,10 @@
 import type { Reading, Readings } from "../../../remote/probe/probe";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { writesStalledChecks } from "../diagnostics";
-import type { CassandraProbes } from "../readings/probes";
+import { writesStalledChecks } from "./diagnostics";
+import type { CassandraProbes } from "../reading/probes";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
-import { mutationPool, type WriteProgress } from "../write-progress";
+import { mutationPool, type WriteProgress } from "../reading/write-progress";
 
 /** Reports a node that completes no writes. Gossip needs no disk, so the other nodes still count it as up. */
 export const stalledWritesFindings = {

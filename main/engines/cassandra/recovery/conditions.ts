@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { createProcessStateConditionChecks } from "../../shared/process/member-process";
-import { getReplicasForConsistencyLevel } from "../availability";
+import { getReplicasForConsistencyLevel } from "../model/availability";
 import { lacksAuthReplicas } from "../health/service";
-import { isPeerStatusKnown } from "../peer-status";
-import { listSuccessfulRepairs } from "../repair/repair-status";
+import { isPeerStatusKnown } from "../model/peer-status";
+import { listSuccessfulRepairs } from "../model/repair/repair-status";
 import { isConfirmedDown, isServingClients, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
-import { formatTokenSpan } from "../repair/subranges";
+import { formatTokenSpan } from "../model/repair/subranges";
 import { ringMembershipChecks } from "./ring-checks";
 import {
   listFaultTolerancePerKeyspace,

@@ -5,8 +5,8 @@ import {
   estimateStreaming,
   simulateNodeRemoval,
   type StreamingEstimate,
-} from "../moves";
-import { getReplicationFactor } from "../ring";
+} from "../model/moves";
+import { getReplicationFactor } from "../model/ring";
 import {
   listKeyspacesUsedByClients,
   unknownTokenOwnershipMessage,

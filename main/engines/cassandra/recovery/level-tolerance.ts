@@ -5,8 +5,8 @@ import {
   listQuorumConsistencyLevels,
   getNetworkPartitionSides,
   type ConsistencyLevel,
-} from "../availability";
-import { getReplicationFactor } from "../ring";
+} from "../model/availability";
+import { getReplicationFactor } from "../model/ring";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
 import { memoizeByObject } from "../../shared/memoize";
 

@@ -1,9 +1,9 @@
 import { getMetricNumber } from "../../shared/views/metric-values";
-import type { CassandraRepair } from "../readings/parsers";
+import type { CassandraRepair } from "../reading/parsers";
 import { getDataSizeMetric } from "../views/metrics";
-import { listSuccessfulRepairs } from "../repair/repair-status";
+import { listSuccessfulRepairs } from "../model/repair/repair-status";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../repair/subranges";
+import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../model/repair/subranges";
 
 /** The token range repaired by one nodetool call, and the node that coordinates the repair. */
 export interface RepairSubrange extends TokenSpan {

@@ -5,8 +5,8 @@ import { planMemberFencing } from "../../shared/safety/fencing";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { createServiceControlStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { isRemovedFromRing } from "../downtime";
-import { findGossipDataSizeBytes } from "../moves";
+import { isRemovedFromRing } from "../model/downtime";
+import { findGossipDataSizeBytes } from "../model/moves";
 import {
   findRingMember,
   isServingClients,
@@ -31,7 +31,7 @@ import {
 } from "./storage-steps";
 import type { PlanLookup } from "../../api/recovery";
 import { listRefillLinkBlockers } from "../../shared/plans/refill-link";
-import { findStorageAddress } from "../diagnostics/gossip";
+import { findStorageAddress } from "../health/diagnostics/gossip";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 

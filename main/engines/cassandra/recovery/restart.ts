@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
-import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
+import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../model/downtime";
 import {
   isConfirmedDown,
   isServingClients,

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberConditionParams } from "../../shared/plans/conditions";
 import { doesErrorProvePortOpen } from "../../shared/process/member-process";
-import { isPossiblyPartitioned, listConsistencyLevels, computeFaultToleranceForLevel } from "../availability";
-import { getReplicationFactor } from "../ring";
+import { isPossiblyPartitioned, listConsistencyLevels, computeFaultToleranceForLevel } from "../model/availability";
+import { getReplicationFactor } from "../model/ring";
 import {
   isServingClients,
   findNode,
@@ -11,7 +11,7 @@ import {
   type CassandraNode,
   type RingMember,
 } from "../snapshot";
-import { hasOpenConnection } from "../peer-status";
+import { hasOpenConnection } from "../model/peer-status";
 import { describeStreamingProgress } from "./streaming-progress";
 import { checkRingStable } from "./whole-ring";
 

@@ -1,5 +1,5 @@
 import { createStartClusterAction, planSingleStart } from "../../shared/start/cold-start/start-cluster";
-import { cassandraSafety } from "../safety";
+import { cassandraSafety } from "./safety";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { restartNode } from "./restart";
 import { startupTimeoutMs } from "./steps";

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, CommandWithConditions, Step } from "../../api/recovery";
 import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
 import type { CassandraNode } from "../snapshot";
-import { startupBlockingConfigLine, type NodeStorageState } from "../storage";
+import { startupBlockingConfigLine, type NodeStorageState } from "../reading/storage";
 import { conditions } from "./conditions";
 
 const fileEditTimeoutMs = 30_000;

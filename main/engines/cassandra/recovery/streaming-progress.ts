@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { CassandraSnapshot } from "../snapshot";
-import type { StreamSession } from "../streams";
+import type { StreamSession } from "../reading/streams";
 
 /**
  * Returns a message with the bytes streamed so far, or `fallback` if nothing is streaming. It reports the larger of the

@@ -8,7 +8,7 @@ import type { DataIo, DataPlan, DataUnit, ValidatedChunk } from "../../shared/ve
 import { checks, listNodetoolBlockers } from "../recovery/conditions";
 import { buildNodetoolScript } from "../recovery/nodetool";
 import { listSubrangesToRepair } from "../recovery/repair-round";
-import { getReplicationFactor } from "../ring";
+import { getReplicationFactor } from "../model/ring";
 import { buildJmxRequest } from "../settings";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 

@@ -5,7 +5,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../../shared/views/metric-values";
 import { computeDistributionAcrossMembers } from "../../shared/views/shares";
 import { getDataSizeMetric, computeRequestRate } from "./metrics";
-import { computeEffectiveOwnership } from "../ring";
+import { computeEffectiveOwnership } from "../model/ring";
 import { unknownTokenOwnershipMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 
 /**

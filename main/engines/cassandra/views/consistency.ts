@@ -8,8 +8,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { extractMetric, notApplicable } from "../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
-import { listRepairableTables, getLastRepairTime } from "../repair/repair-status";
-import { computeEffectiveOwnership } from "../ring";
+import { listRepairableTables, getLastRepairTime } from "../model/repair/repair-status";
+import { computeEffectiveOwnership } from "../model/ring";
 import { buildRingMap } from "./ring-map";
 import { isServingClients, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
 

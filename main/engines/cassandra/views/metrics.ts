@@ -3,7 +3,7 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import { createSource, type Metric, type MetricReader, type MetricTable } from "../../shared/views/metric-table";
 import { extractMetric, notApplicable, type Selected } from "../../shared/views/metric-values";
-import { computeGcPauseShare, computeRequestsBetween, type RequestKind } from "../readings/jvm";
+import { computeGcPauseShare, computeRequestsBetween, type RequestKind } from "../reading/jvm";
 import { unknownTokenOwnershipMessage, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 
 export const keyMetrics = ["figure.requests", "figure.readLatency", "figure.hintFiles", "figure.compactionsWaiting"];

@@ -1,7 +1,7 @@
 import type { SlotMap } from "../../../../contract/model/consistency";
 import { createMessage } from "../../../../contract/i18n/message";
-import { findGossipDataSizeBytes } from "../moves";
-import { getReplicationFactor, computeEffectiveOwnership, type Ring } from "../ring";
+import { findGossipDataSizeBytes } from "../model/moves";
+import { getReplicationFactor, computeEffectiveOwnership, type Ring } from "../model/ring";
 import {
   listKeyspacesUsedByClients,
   type CassandraSnapshot,

@@ -12,9 +12,9 @@ import { checkLogs } from "../../shared/investigate/check-logs";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
 import { countMajority } from "../../shared/quorum/voter-start";
-import { noMasterChecks, joinChecks } from "../diagnostics/membership";
-import { blockIds } from "../readings/layout";
-import { getValue } from "../readings/response";
+import { noMasterChecks, joinChecks } from "./diagnostics/membership";
+import { blockIds } from "../reading/layout";
+import { getValue } from "../reading/response";
 import {
   type SearchSnapshot,
   explainUnreadCluster,

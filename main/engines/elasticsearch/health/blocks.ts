@@ -2,9 +2,9 @@
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { FindingGroup } from "../../api/findings";
 import { getDetailValue } from "../../shared/rest/details";
-import { checkDiskBlock } from "../diagnostics";
-import { blockIds } from "../readings/layout";
-import { listBlockedIndices } from "../shards";
+import { checkDiskBlock } from "./diagnostics";
+import { blockIds } from "../reading/layout";
+import { listBlockedIndices } from "../model/shards";
 import type { SearchSnapshot } from "../snapshot";
 import { createClusterRule } from "./common";
 

@@ -1,7 +1,7 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
-import type { ManagedLayout } from "../probes";
+import type { ManagedLayout } from "../reading/probes";
 import { type SearchNode, type SearchSnapshot, getLayoutEvidence } from "../snapshot";
 
 export type SearchRule = FindingRule<SearchSnapshot>;

@@ -1,14 +1,14 @@
 // Rules about each node's disk, heap and work.
 import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
-import { checkDisk } from "../diagnostics";
-import { checkScrollHolders } from "../diagnostics/holders";
-import { checkHeapUse, checkBusyIndices, checkRebalancing } from "../diagnostics/load";
-import { findFullDisk } from "../full-disk";
-import { getSetting } from "../readings/cluster-settings";
-import { getValue } from "../readings/response";
-import { recentEventMs, type RecentEvents } from "../recent-events";
-import { listShardsOn } from "../shards";
+import { checkDisk } from "./diagnostics";
+import { checkScrollHolders } from "./diagnostics/holders";
+import { checkHeapUse, checkBusyIndices, checkRebalancing } from "./diagnostics/load";
+import { findFullDisk } from "../model/full-disk";
+import { getSetting } from "../reading/cluster-settings";
+import { getValue } from "../reading/response";
+import { recentEventMs, type RecentEvents } from "../model/recent-events";
+import { listShardsOn } from "../model/shards";
 import type { SearchSnapshot } from "../snapshot";
 import { listComparablePeers } from "../views/balance";
 import { measureGrowthPerSecond } from "../views/metrics";

@@ -1,5 +1,5 @@
 import type { FindingGroup } from "../../api/findings";
-import { describeShards, isServing } from "../shards";
+import { describeShards, isServing } from "../model/shards";
 import type { SearchSnapshot } from "../snapshot";
 import { createClusterRule } from "./common";
 

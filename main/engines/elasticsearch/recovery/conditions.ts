@@ -4,11 +4,11 @@ import { type MemberConditionParams, defineRecoveryConditions } from "../../shar
 import { createProcessStateConditionChecks, createStopStartStepBuilders } from "../../shared/process/member-process";
 import { hasProcess } from "../../shared/quorum/voter-start";
 import { createQuorumChecks } from "../../shared/quorum/voting";
-import type { SettingLayer } from "../readings/cluster-settings";
-import type { ManagedLayout } from "../probes";
-import { blockIds, formatShard, isActive } from "../readings/layout";
-import { isMounted } from "../mounted";
-import { describeShards, listBlockedIndices, listLastCopies, listShardsOn, summarizeShards } from "../shards";
+import type { SettingLayer } from "../reading/cluster-settings";
+import type { ManagedLayout } from "../reading/probes";
+import { blockIds, formatShard, isActive } from "../reading/layout";
+import { isMounted } from "../model/mounted";
+import { describeShards, listBlockedIndices, listLastCopies, listShardsOn, summarizeShards } from "../model/shards";
 import { type SearchSnapshot, explainUnreadCluster, findNode, isDown, isInCluster, quorumAdapter } from "../snapshot";
 
 const { stopped, hung, ended } = createProcessStateConditionChecks<SearchSnapshot>("elasticsearch", findNode);

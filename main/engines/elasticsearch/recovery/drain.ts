@@ -14,12 +14,12 @@ import {
   getAllocationMode,
   getSetting,
   listExclusions,
-} from "../readings/cluster-settings";
-import { createExplanationProbe } from "../readings/explanation";
-import { buildIndexSettingsPath, formatShard, isActive, parseIndicesWithSetting } from "../readings/layout";
-import { getValue, maxResponseBytes, splitList } from "../readings/response";
+} from "../reading/cluster-settings";
+import { createExplanationProbe } from "../reading/explanation";
+import { buildIndexSettingsPath, formatShard, isActive, parseIndicesWithSetting } from "../reading/layout";
+import { getValue, maxResponseBytes, splitList } from "../reading/response";
 import { buildLogin } from "../settings";
-import { listShardsOn } from "../shards";
+import { listShardsOn } from "../model/shards";
 import { type SearchNode, type SearchSnapshot, getTier, isInCluster, listDataNodes } from "../snapshot";
 import { isExcluded } from "../views/balance";
 import { type ReadCluster, isRead } from "./allocation";

@@ -6,9 +6,9 @@ import { createRollingRestartAction, planRollingRestartPerMember } from "../../s
 import { putLast } from "../../shared/plans/stop-cluster";
 import { hasProcess } from "../../shared/quorum/voter-start";
 import { buildWaitStep } from "../../shared/start/cold-start/steps";
-import { isMounted } from "../mounted";
-import { allocationSetting, findDecidingLayer, getAllocationMode } from "../readings/cluster-settings";
-import { describeShards, listLastCopies, listShardsOn, summarizeShards } from "../shards";
+import { isMounted } from "../model/mounted";
+import { allocationSetting, findDecidingLayer, getAllocationMode } from "../reading/cluster-settings";
+import { describeShards, listLastCopies, listShardsOn, summarizeShards } from "../model/shards";
 import {
   type SearchNode,
   type SearchSnapshot,

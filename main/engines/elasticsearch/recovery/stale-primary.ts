@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, stateEffect, stateEffectUnlessAllOff } from "../../api/plan-parts";
 import type { RecoveryAction } from "../../api/recovery";
-import { createExplanationProbe } from "../readings/explanation";
-import { formatShard } from "../readings/layout";
+import { createExplanationProbe } from "../reading/explanation";
+import { formatShard } from "../reading/layout";
 import { buildLogin } from "../settings";
 import { type SearchSnapshot, listDataNodes, nameNode } from "../snapshot";
 import { isRead } from "./allocation";

@@ -1,7 +1,7 @@
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { type StartStage, createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
-import { readData, searchSafetyFacts } from "../safety";
+import { readData, searchSafetyFacts } from "./safety";
 import { type SearchNode, type SearchSnapshot, isMasterEligible, quorumAdapter } from "../snapshot";
 import { conditions, nodeSteps } from "./conditions";
 import { buildStartStep } from "./steps";

@@ -3,8 +3,8 @@ import type { ClusterLoadDistribution, RunningDataTransfer } from "../../../../c
 import { memoizeByObject } from "../../shared/memoize";
 import { getDetailValue } from "../../shared/rest/details";
 import { distributeMetric } from "../../shared/views/shares";
-import { listAwarenessAttributes, listExclusions } from "../readings/cluster-settings";
-import { getValue } from "../readings/response";
+import { listAwarenessAttributes, listExclusions } from "../reading/cluster-settings";
+import { getValue } from "../reading/response";
 import { type SearchNode, type SearchSnapshot, findZone, getTier, isInCluster, listDataNodes } from "../snapshot";
 import { dataNodeMetrics, nodeMetrics } from "./metrics";
 

@@ -9,11 +9,11 @@ import { memoizeByObject } from "../../shared/memoize";
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { createMetricWithValue, createMissingMetric, extractMetric } from "../../shared/views/metric-values";
-import type { CopyProgress } from "../readings/activity";
-import { type Layout, type Shard, isActive } from "../readings/layout";
-import type { ClusterView } from "../readings/node";
-import { getValue } from "../readings/response";
-import { type ShardSummary, listIndices, listShardsOn, summarizeShards } from "../shards";
+import type { CopyProgress } from "../reading/activity";
+import { type Layout, type Shard, isActive } from "../reading/layout";
+import type { ClusterView } from "../reading/node";
+import { getValue } from "../reading/response";
+import { type ShardSummary, listIndices, listShardsOn, summarizeShards } from "../model/shards";
 import { type SearchSnapshot, explainUnreadCluster, findZone, getLayoutEvidence, getTier, nameNode } from "../snapshot";
 import { buildIndexTable, describeClusterColour } from "./indices";
 

@@ -4,9 +4,9 @@ import type { ConsistencyDetailsTable, DataHeadline } from "../../../../contract
 import { memoizeByObject } from "../../shared/memoize";
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { extractMetric } from "../../shared/views/metric-values";
-import type { CopyProgress } from "../readings/activity";
-import { type Layout, type Shard, isActive } from "../readings/layout";
-import { classifyShard, summarizeShards } from "../shards";
+import type { CopyProgress } from "../reading/activity";
+import { type Layout, type Shard, isActive } from "../reading/layout";
+import { classifyShard, summarizeShards } from "../model/shards";
 import { type SearchSnapshot, explainUnreadCluster, getLayoutEvidence } from "../snapshot";
 
 const coloursWorstFirst = ["red", "yellow", "green"] as const;

@@ -3,9 +3,9 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import { createSource, type MetricTable } from "../../shared/views/metric-table";
 import { createMetricWithValue, createMissingMetric } from "../../shared/views/metric-values";
-import type { NodeStats } from "../readings/node";
-import { getValue } from "../readings/response";
-import { listShardsOn } from "../shards";
+import type { NodeStats } from "../reading/node";
+import { getValue } from "../reading/response";
+import { listShardsOn } from "../model/shards";
 import { type SearchNode, type SearchSnapshot, explainUnreadCluster, getLayoutEvidence } from "../snapshot";
 
 export const keyMetrics = ["figure.requests", "figure.heap", "figure.disk", "figure.queued"];

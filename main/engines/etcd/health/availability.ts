@@ -4,8 +4,8 @@ import type { FindingGroup } from "../../api/findings";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
-import { peerChecks, processCheck, slowDiskCheck } from "../diagnostics";
-import type { EtcdMemberListEntry } from "../probes";
+import { peerChecks, processCheck, slowDiskCheck } from "./diagnostics";
+import type { EtcdMemberListEntry } from "../reading/probes";
 import {
   listRespondingMembers,
   findEtcdLeader,

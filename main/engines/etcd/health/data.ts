@@ -1,8 +1,8 @@
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { findHashesAtSameRevision, listHashMismatches, findRevisionMismatch } from "../consistency";
-import { processCheck, slowDiskCheck, peerChecks } from "../diagnostics";
-import { checkQuotaHolder } from "../diagnostics/quota";
+import { findHashesAtSameRevision, listHashMismatches, findRevisionMismatch } from "../views/consistency";
+import { processCheck, slowDiskCheck, peerChecks } from "./diagnostics";
+import { checkQuotaHolder } from "./diagnostics/quota";
 import {
   listAlarms,
   listRespondingMembers,

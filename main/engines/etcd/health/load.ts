@@ -1,7 +1,7 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
-import { slowDiskCheck, peerChecks } from "../diagnostics";
+import { slowDiskCheck, peerChecks } from "./diagnostics";
 import type { EtcdMember, EtcdSnapshot } from "../snapshot";
 import { createMemberRule } from "./common";
 

@@ -5,8 +5,8 @@ import { serverFindings } from "../../shared/findings";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { createDisagreementRule } from "../../shared/health/member-rule";
-import { peerChecks } from "../diagnostics";
-import type { MemberStatus } from "../probes";
+import { peerChecks } from "./diagnostics";
+import type { MemberStatus } from "../reading/probes";
 import { isMemberRemoved, listRespondingMembers, type EtcdSnapshot } from "../snapshot";
 import { joinMemberNames, createMemberRule } from "./common";
 

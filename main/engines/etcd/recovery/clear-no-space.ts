@@ -19,7 +19,7 @@ import {
   checkDefragmentSpace,
 } from "./conditions";
 import { buildCompactStep, buildDefragmentStep, buildDisarmAlarmStep, buildMoveLeaderStep } from "./steps";
-import { chooseNextLeader } from "../safety/takeover";
+import { chooseNextLeader } from "./safety/takeover";
 import { stateProofLimit } from "../../shared/safety/proof-limits";
 
 /**

@@ -4,9 +4,9 @@ import { defineRecoveryConditions, type MemberConditionParams } from "../../shar
 import * as memberProcess from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { createQuorumChecks } from "../../shared/quorum/voting";
-import { listDivergentMembers } from "../consistency";
+import { listDivergentMembers } from "../views/consistency";
 import { joinMembers } from "../../shared/start/cold-start/positions";
-import type { DataDirectory } from "../directory";
+import type { DataDirectory } from "../reading/directory";
 import {
   listAlarms,
   listRespondingMembers,

@@ -9,7 +9,7 @@ import { createServiceControlStepCommand, createStartStepCommand } from "../../s
 import { parseServiceControl } from "../../shared/control/service-control";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { getFileOwner, locateOnHost } from "../../shared/start/server-files/read";
-import { readWal } from "../safety/wal";
+import { readWal } from "./safety/wal";
 import { findExternalWalDirectory, getEtcdDataDirectory } from "../settings";
 import { getQuorumSize, listVotingMembers, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { checks, conditions, listEtcdStartStopBlockers } from "./conditions";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { listRespondingMembers, findEtcdLeader, type RespondingMember, type EtcdSnapshot } from "../snapshot";
-import { toDecimalMemberId } from "../probes";
+import { toDecimalMemberId } from "../reading/probes";
 import { checks, conditions, listUnchangedRolePreconditions } from "./conditions";
 import { buildEtcdMemberRequest, markStepIrreversible } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";

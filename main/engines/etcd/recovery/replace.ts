@@ -2,11 +2,11 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { createServiceControlStepCommand, createStartStepCommand } from "../../shared/control/service";
-import { isDirectoryClosed } from "../directory";
+import { isDirectoryClosed } from "../reading/directory";
 import { parseServiceControl, type ServiceControl } from "../../shared/control/service-control";
 import { listRefillLinkBlockers } from "../../shared/plans/refill-link";
-import { findPeerAddress } from "../peer-links";
-import { toDecimalMemberId } from "../probes";
+import { findPeerAddress } from "../model/peer-links";
+import { toDecimalMemberId } from "../reading/probes";
 import { getEtcdDataDirectory, findExternalWalDirectory, type EtcdMemberConfig } from "../settings";
 import {
   findMemberWithConflictingId,

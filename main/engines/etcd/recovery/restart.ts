@@ -4,11 +4,11 @@ import type { PlanLookup, RecoveryAction, Step } from "../../api/recovery";
 import { findEtcdLeader, listVotingMembers, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { checks, listEtcdStartStopBlockers, conditions, listUnchangedRolePreconditions } from "./conditions";
 import { etcdStartStopStepBuilders, buildMoveLeaderStep, buildOtherClusterGuard } from "./steps";
-import { chooseNextLeader } from "../safety/takeover";
+import { chooseNextLeader } from "./safety/takeover";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { willWaitForQuorum } from "../../shared/quorum/voter-start";
 import { readOnHost } from "../../shared/start/server-files/read";
-import { checkStillMember, listIdentityBlockers } from "../safety/start";
+import { checkStillMember, listIdentityBlockers } from "./safety/start";
 
 /**
  * Restarts a running member, starts a stopped one, or kills and starts a hung one. A leader transfers leadership first.

@@ -5,7 +5,7 @@ import { createRollingRestartAction, planTurn } from "../../shared/plans/rolling
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { checks, listEtcdStartStopBlockers, conditions, listUnchangedRolePreconditions } from "./conditions";
 import { etcdStartStopStepBuilders, buildMoveLeaderStep, buildOtherClusterGuard } from "./steps";
-import { chooseNextLeader } from "../safety/takeover";
+import { chooseNextLeader } from "./safety/takeover";
 
 /**
  * Restarts the members one at a time, each only while all are in sync. The leader transfers leadership and restarts

@@ -1,9 +1,9 @@
 import type { LogPosition } from "../../api/safety";
 import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
 import { countMajority } from "../../shared/quorum/voter-start";
-import { etcdSafety } from "../safety";
-import { listIdentityBlockers } from "../safety/start";
-import { readWal } from "../safety/wal";
+import { etcdSafety } from "./safety";
+import { listIdentityBlockers } from "./safety/start";
+import { readWal } from "./safety/wal";
 import { findEtcdLeader, getQuorumSize, listVotingMembers, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import { conditions, listEtcdStartStopBlockers } from "./conditions";
 import { skipReadinessWait } from "./restart";

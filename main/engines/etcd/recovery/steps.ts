@@ -1,7 +1,7 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, RecoveryStepServiceRequest, Step } from "../../api/recovery";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
-import { toDecimalMemberId } from "../probes";
+import { toDecimalMemberId } from "../reading/probes";
 import { buildEtcdJsonGatewayRequest, getEtcdLogin } from "../settings";
 import type { Command } from "../../../remote/ssh/access";
 import type { RespondingMember, EtcdMember } from "../snapshot";

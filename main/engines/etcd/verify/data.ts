@@ -4,7 +4,7 @@ import { parseHttpResponse } from "../../../remote/probe/parse/http-response";
 import type { JsonFieldReader } from "../../../remote/probe/parse/json";
 import { CopyError, LeaderChangedError, type Chunk, type DataIo, type DataPlan } from "../../shared/verify/api";
 import { getMember, nameByKey, readCopies, requireLeader } from "../../shared/verify/units";
-import { parseGatewayBody, parseHash, parseStatus } from "../probes";
+import { parseGatewayBody, parseHash, parseStatus } from "../reading/probes";
 import { buildEtcdJsonGatewayRequest, getEtcdLogin } from "../settings";
 import { findEtcdLeader, listRespondingMembers, type EtcdSnapshot } from "../snapshot";
 

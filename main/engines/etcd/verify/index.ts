@@ -4,7 +4,7 @@ import type { EngineComparison, SendQuery, SettingSource, SettingValues } from "
 import { getFileOwner } from "../../shared/start/server-files/read";
 import { parseYamlLines, locateFile, readSettingLines, filterSettings } from "../../shared/verify/setting-values";
 import { getFailureReason } from "../../shared/verify/units";
-import { integerSettings, readLaunchSettings } from "../safety/launch-settings";
+import { integerSettings, readLaunchSettings } from "../recovery/safety/launch-settings";
 import type { EtcdMember, EtcdSnapshot } from "../snapshot";
 import { correctOption, type OptionOrigins } from "./corrections";
 import { planEtcdData } from "./data";

@@ -7,7 +7,7 @@ import { parseFilteredYaml } from "../../shared/config-files/yaml";
 import { buildYamlFilter } from "../../shared/config-files/yaml-filter";
 import { listClassPath, resolveProcessPath, findArgument } from "../../shared/process/java-process";
 import { runReadAsProcessOwner } from "../../shared/process/read-as-owner";
-import { optionNames, type FlinkOptions } from "../options";
+import { optionNames, type FlinkOptions } from "../reading/options";
 
 export interface ProcessConfiguration {
   /** False if no configuration file could be read and parsed. `options` then has only those from the command line. */

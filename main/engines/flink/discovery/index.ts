@@ -2,7 +2,7 @@ import type { EngineDiscovery } from "../../api/discovery";
 import { mergeDiscoveryResults } from "../../shared/merge-discovery-results";
 import { discoverYarnApplications } from "./on-yarn";
 import { discoverStandaloneProcesses } from "./standalone";
-import { flinkPrograms } from "../programs";
+import { flinkPrograms } from "./programs";
 
 export const flinkDiscovery: EngineDiscovery = {
   processNames: ["java"],

@@ -5,10 +5,10 @@ import type { DiscoveryContext, HostDiscoveryResult } from "../../api/discovery"
 import { getInitialTlsSettings, getTlsOptions, type TlsSettings } from "../../shared/network/tls";
 import type { YarnApplication } from "../../shared/yarn-applications/applications";
 import { type FoundYarnApplications, findYarnApplications } from "../../shared/yarn-applications/discovery";
-import { parseConfiguration } from "../rest/cluster";
-import { isTlsRedirect } from "../rest/response";
+import { parseConfiguration } from "../reading/rest/cluster";
+import { isTlsRedirect } from "../reading/rest/response";
 import type { NetworkAddress } from "../settings";
-import { runningApplicationsPath } from "../yarn-application";
+import { runningApplicationsPath } from "../reading/yarn-application";
 import { fetchJobStorage, fetchRest, formatStorage } from "./query";
 
 /**

@@ -1,9 +1,9 @@
 import type { HttpLogin } from "../../../remote/probe/probe";
 import type { DiscoveryContext } from "../../api/discovery";
 import { buildGetCall } from "../../shared/rest/details";
-import type { JobManagerConfiguration } from "../model";
-import { parseCheckpointStatistics } from "../rest/checkpoints";
-import { parseJobList } from "../rest/jobs";
+import type { JobManagerConfiguration } from "../model/types";
+import { parseCheckpointStatistics } from "../reading/rest/checkpoints";
+import { parseJobList } from "../reading/rest/jobs";
 
 const maxSampledJobs = 10;
 

@@ -8,10 +8,10 @@ import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from
 import { isLocalOnlyAddress, toLocalConnectAddress } from "../../shared/network/loopback";
 import { serializeServiceControl } from "../../shared/control/service-control";
 import { getInitialTlsSettings, getTlsOptions } from "../../shared/network/tls";
-import { buildLeaderCall, parseLeaderZnode } from "../election";
-import { isOwnJobManager, type ClusterIdentity } from "../identity";
-import { getOption, readHighAvailability } from "../options";
-import { parseConfiguration, parseTaskManagers, parseVersion } from "../rest/cluster";
+import { buildLeaderCall, parseLeaderZnode } from "../reading/election";
+import { isOwnJobManager, type ClusterIdentity } from "../model/identity";
+import { getOption, readHighAvailability } from "../reading/options";
+import { parseConfiguration, parseTaskManagers, parseVersion } from "../reading/rest/cluster";
 import { flinkMainClasses, type NetworkAddress } from "../settings";
 import { readProcessConfiguration, type ProcessConfiguration } from "./configuration";
 import { detectFlinkServiceControl } from "./launch";

@@ -1,7 +1,7 @@
 import type { FindingGroup } from "../../api/findings";
 import { getDetailValue } from "../../shared/rest/details";
-import { checkCheckpointDisk } from "../diagnostics";
-import { checkCheckpoints } from "../diagnostics/jobs";
+import { checkCheckpointDisk } from "./diagnostics";
+import { checkCheckpoints } from "./diagnostics/jobs";
 import {
   computeCheckpointAgeMs,
   createStateOwnerFinder,
@@ -9,13 +9,13 @@ import {
   listActiveJobsWithMemory,
   nameJobInFinding,
   type ActiveJob,
-} from "../jobs";
-import type { FlinkSnapshot } from "../model";
-import { buildDismissalCode } from "../remember-jobs";
-import { classifyStorage } from "../storage";
-import { findStorageFault, getJobManagerGroup } from "../safety/candidates";
+} from "../model/jobs";
+import type { FlinkSnapshot } from "../model/types";
+import { buildDismissalCode } from "../model/remember-jobs";
+import { classifyStorage } from "../model/storage";
+import { findStorageFault, getJobManagerGroup } from "../recovery/safety/candidates";
 import { findCheckpointDirectory, findOwnCheckpointDirectory } from "../recovery/paths";
-import { findFileSystem } from "../safety/storage-space";
+import { findFileSystem } from "../recovery/safety/storage-space";
 import { areAllTasksRunning } from "./jobs";
 import { createJobRule, describeJobProblem, createClusterRule } from "./job-rule";
 

@@ -8,15 +8,15 @@ import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { getDetailValue } from "../../shared/rest/details";
-import { listElectionLinks, checkJobManagersRun, selectJobManagers } from "../diagnostics";
-import { withoutRecords } from "../diagnostics/jobs";
-import { isSameAddress } from "../election";
-import { createJobNamer } from "../jobs";
-import { selectElection } from "../leadership";
-import type { FlinkSnapshot } from "../model";
-import { getApplicationOutcome } from "../remember-jobs";
+import { listElectionLinks, checkJobManagersRun, selectJobManagers } from "./diagnostics";
+import { withoutRecords } from "./diagnostics/jobs";
+import { isSameAddress } from "../reading/election";
+import { createJobNamer } from "../model/jobs";
+import { selectElection } from "../model/leadership";
+import type { FlinkSnapshot } from "../model/types";
+import { getApplicationOutcome } from "../model/remember-jobs";
 import { listActiveJobs, listDismissalCodes } from "../snapshot";
-import { listWorkingTaskManagers } from "../tolerance";
+import { listWorkingTaskManagers } from "../model/tolerance";
 import { createClusterRule } from "./job-rule";
 
 function listElectionEvidence({ jobManagers, observers }: FlinkSnapshot): readonly EvidenceId[] {

@@ -1,6 +1,6 @@
 import type { DetectedProblem, FindingRule } from "../../api/rules";
-import { listActiveJobsWithMemory, nameJobInFinding, type ActiveJob } from "../jobs";
-import type { FlinkSnapshot, Job } from "../model";
+import { listActiveJobsWithMemory, nameJobInFinding, type ActiveJob } from "../model/jobs";
+import type { FlinkSnapshot, Job } from "../model/types";
 
 export type Detection = Partial<Pick<DetectedProblem, "facts" | "level">>;
 

@@ -12,9 +12,9 @@ import {
 } from "../../shared/health/member-rule";
 import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../shared/health/unmonitored";
 import { getDetailValue } from "../../shared/rest/details";
-import { checkLeaderAddress, checkTaskManagerLog, listLeaderLinks } from "../diagnostics";
-import type { FlinkSnapshot, JobManager, TaskManager } from "../model";
-import { findLastingState, jobManagerJvmName } from "../ongoing";
+import { checkLeaderAddress, checkTaskManagerLog, listLeaderLinks } from "./diagnostics";
+import type { FlinkSnapshot, JobManager, TaskManager } from "../model/types";
+import { findLastingState, jobManagerJvmName } from "../model/ongoing";
 import { listRegistrations, nameRegistration } from "../snapshot";
 
 const listProcesses = ({ jobManagers, taskManagers }: FlinkSnapshot): readonly (JobManager | TaskManager)[] => [

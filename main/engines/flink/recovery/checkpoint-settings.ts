@@ -1,5 +1,5 @@
 import { compareVersionToBound } from "../../shared/versions";
-import type { CheckpointConfiguration } from "../memory";
+import type { CheckpointConfiguration } from "../model/memory";
 
 export function isVersionAtLeast(version: string | null, oldest: string): boolean {
   return (compareVersionToBound(version ?? "", oldest) ?? -1) >= 0;

@@ -1,9 +1,9 @@
 import type { RecoveryAction } from "../../api/recovery";
 import type { EnginePreflightConfig } from "../../shared/plans/preflight";
-import { resumeJobs } from "../outage/resume-jobs";
-import { startCluster } from "../outage/start-cluster";
-import { stopCluster } from "../outage/stop-cluster";
-import type { FlinkSnapshot } from "../model";
+import { resumeJobs } from "./outage/resume-jobs";
+import { startCluster } from "./outage/start-cluster";
+import { stopCluster } from "./outage/stop-cluster";
+import type { FlinkSnapshot } from "../model/types";
 import { restartDaemon } from "./restart-daemon";
 import { restartJob } from "./restart-job";
 import { resubmitJob } from "./resubmit-job";

@@ -2,10 +2,10 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { getDetailValue } from "../../shared/rest/details";
-import type { RememberedJob } from "../memory";
-import type { FlinkSnapshot, Job, YarnStatus } from "../model";
-import { parseDurationMs } from "../options";
-import { hasStartedAfter } from "../remember-jobs";
+import type { RememberedJob } from "../model/memory";
+import type { FlinkSnapshot, Job, YarnStatus } from "../model/types";
+import { parseDurationMs } from "../reading/options";
+import { hasStartedAfter } from "../model/remember-jobs";
 import { getLastKnownOptions, listActiveJobs } from "../snapshot";
 
 /**

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RememberedJob } from "../memory";
-import type { FlinkSnapshot } from "../model";
-import { findLatestRestorePoint } from "../remember-jobs";
-import { shortenJobId } from "../rest/jobs";
+import type { RememberedJob } from "../model/memory";
+import type { FlinkSnapshot } from "../model/types";
+import { findLatestRestorePoint } from "../model/remember-jobs";
+import { shortenJobId } from "../reading/rest/jobs";
 import { listActiveJobs } from "../snapshot";
 import { refuse } from "./lookups";
 

@@ -12,8 +12,8 @@ import type { Command } from "../../../remote/ssh/access";
 import type { PlanLookup, RecoveryAction, StepResult } from "../../api/recovery";
 import { buildHostOrContainerCommand, findContainer } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/control/service-control";
-import type { FlinkMember, FlinkSnapshot, RestEndpoint } from "../model";
-import { parseRestResponse } from "../rest/response";
+import type { FlinkMember, FlinkSnapshot, RestEndpoint } from "../model/types";
+import { parseRestResponse } from "../reading/rest/response";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 
 /** What the parts of a plan are built from. */

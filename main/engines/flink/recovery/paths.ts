@@ -1,4 +1,4 @@
-import type { RememberedJob } from "../memory";
+import type { RememberedJob } from "../model/memory";
 
 /** Returns one form for the spellings of a state path. Flink prints `file:///a/` as `file:/a`, and accepts `/_metadata`. */
 export function normalizeStatePath(path: string): string {

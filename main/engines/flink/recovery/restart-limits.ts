@@ -2,9 +2,9 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import { getDetailValue } from "../../shared/rest/details";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
-import { flinkLogs } from "../logs";
-import type { Job } from "../model";
-import { maxListedFailures } from "../rest/report";
+import { flinkLogs } from "../health/logs";
+import type { Job } from "../model/types";
+import { maxListedFailures } from "../reading/rest/report";
 import {
   awaitReading,
   chooseWorkingMember,

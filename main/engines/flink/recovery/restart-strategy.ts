@@ -1,4 +1,4 @@
-import { type FlinkOptions, parseDurationMs } from "../options";
+import { type FlinkOptions, parseDurationMs } from "../reading/options";
 import { isVersionAtLeast } from "./checkpoint-settings";
 
 export interface RestartLimit {

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
-import { createStateOwnerFinder } from "../jobs";
-import type { RememberedJob, RestorePoint } from "../memory";
-import { findLatestRestorePoint } from "../remember-jobs";
+import { createStateOwnerFinder } from "../model/jobs";
+import type { RememberedJob, RestorePoint } from "../model/memory";
+import { findLatestRestorePoint } from "../model/remember-jobs";
 import { catchRefusal, refuse, type PlanContext } from "./lookups";
 import { isSameStatePath, isUsableStatePath, normalizeStatePath, lacksJobDirectory } from "./paths";
 import { canListState, listStoredStates, type StoredState } from "./state-listing";

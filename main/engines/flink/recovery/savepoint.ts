@@ -12,7 +12,7 @@ import {
   type StepResult,
 } from "../../api/recovery";
 import { summarizeStackTrace } from "../../shared/logs/stack-trace";
-import type { RememberedJob } from "../memory";
+import type { RememberedJob } from "../model/memory";
 import { isVersionAtLeast } from "./checkpoint-settings";
 import { buildRestCall, listReadCommands, readRestResult, refuse, requireEndpoint, type PlanContext } from "./lookups";
 import { isUsableStatePath, toLocalPath } from "./paths";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RememberedJob } from "../memory";
-import type { TaskManagerRegistration } from "../model";
+import type { RememberedJob } from "../model/memory";
+import type { TaskManagerRegistration } from "../model/types";
 import { listActiveJobs, listRegistrations } from "../snapshot";
 import { createRestProbe, requireEndpoint, requireValue, type PlanContext } from "./lookups";
 

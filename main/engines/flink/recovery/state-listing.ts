@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../../remote/probe/probe";
-import type { FlinkMember } from "../model";
+import type { FlinkMember } from "../model/types";
 import { awaitReading, listReadCommands, type PlanContext } from "./lookups";
 import { normalizeStatePath, toLocalPath } from "./paths";
 import type { Command } from "../../../remote/ssh/access";

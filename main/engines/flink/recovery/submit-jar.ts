@@ -7,8 +7,8 @@ import type { HttpCall, Probe, Reading } from "../../../remote/probe/probe";
 import type { Command } from "../../../remote/ssh/access";
 import { uniqueIdPlaceholder, type Step, type StepResult } from "../../api/recovery";
 import { isLoopback } from "../../shared/network/loopback";
-import type { RestEndpoint } from "../model";
-import { parseRestResponse } from "../rest/response";
+import type { RestEndpoint } from "../model/types";
+import { parseRestResponse } from "../reading/rest/response";
 import { buildRestLogin } from "../settings";
 import { isVersionAtLeast } from "./checkpoint-settings";
 import {

@@ -5,8 +5,8 @@ import { redactNamedSecrets } from "../../../../contract/logic/redact";
 import { splitShellWords } from "../../../../contract/logic/shell-words";
 import type { RecoveryOption } from "../../../../contract/model/recovery";
 import { uniqueIdPlaceholder, type RecoveryStepCommand, type Step } from "../../api/recovery";
-import type { RememberedJob } from "../memory";
-import type { FlinkMember, FlinkSnapshot } from "../model";
+import type { RememberedJob } from "../model/memory";
+import type { FlinkMember, FlinkSnapshot } from "../model/types";
 import { chooseWorkingMember, refuse, type PlanContext } from "./lookups";
 import { savepointPlaceholder } from "./savepoint";
 

@@ -4,8 +4,8 @@ import { getOptionValue, getTextOptionValue } from "../../../../contract/logic/r
 import type { PlanEffect } from "../../../../contract/model/plan-effects";
 import type { Condition, Step } from "../../api/recovery";
 import { getDetailValue } from "../../shared/rest/details";
-import type { RememberedJob } from "../memory";
-import { shrinksJobsToFit } from "../options";
+import type { RememberedJob } from "../model/memory";
+import { shrinksJobsToFit } from "../reading/options";
 import { getLastKnownOptions } from "../snapshot";
 import { formatCheckpointSettings } from "./checkpoint-settings";
 import { conditions } from "./conditions";

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { getDetailValue } from "../../shared/rest/details";
-import type { FlinkSnapshot } from "../model";
+import type { FlinkSnapshot } from "../model/types";
 import { listActiveJobs } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { listActiveJobTargets, listUnreadJobsBlockers, requireTargetJob, toJobParams } from "./job-targets";

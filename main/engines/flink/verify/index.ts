@@ -6,7 +6,7 @@ import { quoteShellArgs } from "../../../remote/ssh/quote";
 import type { EngineComparison, SettingChange, SettingSource } from "../../shared/verify/api";
 import { correctInFile, formatYamlLine } from "../../shared/verify/instructions";
 import { filterSettings, parseYamlLines, locateFile, readSettingLines } from "../../shared/verify/setting-values";
-import type { FlinkSnapshot } from "../model";
+import type { FlinkSnapshot } from "../model/types";
 import { buildRestLogin } from "../settings";
 
 export const flinkComparison: EngineComparison<FlinkSnapshot> = {

@@ -7,8 +7,8 @@ import {
 } from "../../shared/views/metric-values";
 import { computeDistributionAcrossMembers } from "../../shared/views/shares";
 import { getDetailValue } from "../../shared/rest/details";
-import type { FlinkSnapshot } from "../model";
-import { findHarmfulSkew, maxSubtaskSkew } from "../ongoing";
+import type { FlinkSnapshot } from "../model/types";
+import { findHarmfulSkew, maxSubtaskSkew } from "../model/ongoing";
 import { listActiveJobs, listRegistrations, nameRegistration } from "../snapshot";
 
 export function assessFlinkBalance(snapshot: FlinkSnapshot): readonly ClusterLoadDistribution[] {

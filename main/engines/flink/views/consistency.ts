@@ -15,17 +15,23 @@ import {
   type NotApplicable,
   notApplicable,
 } from "../../shared/views/metric-values";
-import { isSameAddress } from "../election";
+import { isSameAddress } from "../reading/election";
 import { hasCheckpointsInHeap } from "../health/checkpoints";
-import { computeCheckpointAgeMs, createJobNamer, isStreaming, listActiveJobsWithMemory, type ActiveJob } from "../jobs";
+import {
+  computeCheckpointAgeMs,
+  createJobNamer,
+  isStreaming,
+  listActiveJobsWithMemory,
+  type ActiveJob,
+} from "../model/jobs";
 import { selectHeapRatio } from "./metrics";
-import type { RememberedJob } from "../memory";
-import type { FlinkSnapshot, JobManager, RestoredState } from "../model";
-import { findHighestVertex, sumPendingRecords } from "../ongoing";
-import { findLatestRestorePoint, isJobLost, sumRecordsPerSecond } from "../remember-jobs";
-import { computeSubtaskSkew } from "../rest/jobs";
+import type { RememberedJob } from "../model/memory";
+import type { FlinkSnapshot, JobManager, RestoredState } from "../model/types";
+import { findHighestVertex, sumPendingRecords } from "../model/ongoing";
+import { findLatestRestorePoint, isJobLost, sumRecordsPerSecond } from "../model/remember-jobs";
+import { computeSubtaskSkew } from "../reading/rest/jobs";
 import { listRegistrations, nameRegistration } from "../snapshot";
-import { classifyStorage } from "../storage";
+import { classifyStorage } from "../model/storage";
 
 export function assessFlinkConsistency(snapshot: FlinkSnapshot): ClusterConsistencyReport {
   return {

@@ -4,7 +4,7 @@ import type { TopologyLayout } from "../../../../contract/model/topology";
 import type { EngineMember } from "../../api/member";
 import { createMetricWithValue, createMissingMetric } from "../../shared/views/metric-values";
 import { listFigures } from "../../shared/views/metric-table";
-import type { FlinkMember, FlinkSnapshot } from "../model";
+import type { FlinkMember, FlinkSnapshot } from "../model/types";
 import { applicationMetrics, jobManagerMetrics, taskManagerMetrics } from "./metrics";
 
 export function listFlinkMembers(snapshot: FlinkSnapshot): readonly EngineMember[] {

@@ -12,10 +12,18 @@ import {
   toMetric,
   type Selected,
 } from "../../shared/views/metric-values";
-import { computeCheckpointAgeMs, listActiveJobsWithMemory, type ActiveJob } from "../jobs";
-import type { ApplicationObserver, FlinkMember, FlinkSnapshot, Job, JobManager, JvmLoad, TaskManager } from "../model";
-import { findHighestVertex } from "../ongoing";
-import { sumRecordsPerSecond } from "../remember-jobs";
+import { computeCheckpointAgeMs, listActiveJobsWithMemory, type ActiveJob } from "../model/jobs";
+import type {
+  ApplicationObserver,
+  FlinkMember,
+  FlinkSnapshot,
+  Job,
+  JobManager,
+  JvmLoad,
+  TaskManager,
+} from "../model/types";
+import { findHighestVertex } from "../model/ongoing";
+import { sumRecordsPerSecond } from "../model/remember-jobs";
 
 export const keyMetrics = ["figure.records", "figure.checkpointAge", "figure.backpressure", "figure.runningJobs"];
 

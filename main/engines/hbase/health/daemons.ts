@@ -19,9 +19,9 @@ import {
   regionServerDeadChecks,
   regionServerNotRegisteredChecks,
   longPauseChecks,
-} from "../diagnostics";
-import { getValue } from "../probes";
-import { startupMs } from "../safety";
+} from "./diagnostics";
+import { getValue } from "../reading/probes";
+import { startupMs } from "../recovery/safety";
 import { serviceNames } from "../settings";
 import {
   isDown,

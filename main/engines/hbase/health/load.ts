@@ -1,8 +1,8 @@
 // The findings about the servers' load and its balance.
 import type { FindingGroup } from "../../api/findings";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { hdfsSigns, checkStoreFiles } from "../diagnostics";
-import { getValue } from "../probes";
+import { hdfsSigns, checkStoreFiles } from "./diagnostics";
+import { getValue } from "../reading/probes";
 import { type HbaseSnapshot, isBalancerOn } from "../snapshot";
 import { assessRegionCounts } from "../views/balance";
 import { ofCluster } from "./cluster-rule";

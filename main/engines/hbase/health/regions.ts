@@ -5,7 +5,7 @@ import type { FindingRule } from "../../api/rules";
 import { selectLeaders } from "../../shared/investigate/causes";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { compareVersionToBound } from "../../shared/versions";
-import { checkSessionWait, regionChecks, checkReplayInTime } from "../diagnostics";
+import { checkSessionWait, regionChecks, checkReplayInTime } from "./diagnostics";
 import {
   countUnservedRegions,
   listUnknownServers,

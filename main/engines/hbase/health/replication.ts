@@ -1,8 +1,8 @@
 // The findings about replication to other clusters.
 import type { FindingGroup } from "../../api/findings";
-import { replicationBehindChecks } from "../diagnostics";
-import { getValue } from "../probes";
-import type { ReplicationQueue } from "../readings/beans";
+import { replicationBehindChecks } from "./diagnostics";
+import { getValue } from "../reading/probes";
+import type { ReplicationQueue } from "../reading/beans";
 import type { HbaseSnapshot } from "../snapshot";
 import { ofCluster } from "./cluster-rule";
 

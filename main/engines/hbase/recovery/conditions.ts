@@ -8,8 +8,8 @@ import {
   isMemberStateUnknown,
 } from "../../shared/process/member-process";
 import { listSuccessors } from "../../shared/safety/takeover";
-import { getValue } from "../probes";
-import { getMasterGroup } from "../safety";
+import { getValue } from "../reading/probes";
+import { getMasterGroup } from "./safety";
 import {
   countUnservedRegions,
   findDaemon,

@@ -1,7 +1,7 @@
 // Moves a RegionServer's regions away before its restart, and back afterwards, so that they keep their local blocks.
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Step, StepResult } from "../../api/recovery";
-import { getEncodedName, getServerAddress, parseClusterStatus, parseRegionRequests } from "../readings/rpc";
+import { getEncodedName, getServerAddress, parseClusterStatus, parseRegionRequests } from "../reading/rpc";
 import { buildRpcCall } from "../settings";
 import type { Daemon, RegionServer } from "../snapshot";
 import { conditions } from "./conditions";

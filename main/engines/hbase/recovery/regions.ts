@@ -6,8 +6,8 @@ import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from
 import type { PlanLookup, RecoveryAction, Step, StepResult } from "../../api/recovery";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import { getValue } from "../probes";
-import { getServerAddress, parseAssignableRegions } from "../readings/rpc";
+import { getValue } from "../reading/probes";
+import { getServerAddress, parseAssignableRegions } from "../reading/rpc";
 import { buildRpcCall } from "../settings";
 import {
   countUnservedRegions,

@@ -8,7 +8,7 @@ import { createRestartAction, type RestartDetails } from "../../shared/plans/res
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { buildRolesUnchangedConditions, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { listSuccessors, mayMissSuccessor } from "../../shared/safety/takeover";
-import { getMasterGroup } from "../safety";
+import { getMasterGroup } from "./safety";
 import { findServer, isDown, type Daemon, type HbaseSnapshot, type RegionServer } from "../snapshot";
 import { checkMasterRead, checks, conditions, daemonSteps, takeoverMs } from "./conditions";
 import { planDrain, planRefill } from "./drain";

@@ -1,7 +1,7 @@
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
-import { hbaseSafetyFacts } from "../safety";
+import { hbaseSafetyFacts } from "./safety";
 import type { Daemon, HbaseSnapshot } from "../snapshot";
 import { conditions, daemonSteps } from "./conditions";
 

@@ -1,7 +1,7 @@
 import type { ClusterLoadDistribution } from "../../../../contract/model/balance";
 import { createMetricWithValue } from "../../shared/views/metric-values";
 import { computeDistributionAcrossMembers, distributeMetric } from "../../shared/views/shares";
-import { getValue } from "../probes";
+import { getValue } from "../reading/probes";
 import { isDown, type HbaseSnapshot } from "../snapshot";
 import { regionServerMetrics } from "./metrics";
 

@@ -4,8 +4,8 @@ import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { extractMetric } from "../../shared/views/metric-values";
 import { listQueuesByPeer } from "../health/replication";
-import { getValue } from "../probes";
-import { reportCounts } from "../readings/beans";
+import { getValue } from "../reading/probes";
+import { reportCounts } from "../reading/beans";
 import { type Daemon, type HbaseSnapshot, isDown } from "../snapshot";
 import { describeOnlineRegions } from "./online-regions";
 

@@ -11,7 +11,7 @@ import {
   notApplicable,
   type Selected,
 } from "../../shared/views/metric-values";
-import { getValue } from "../probes";
+import { getValue } from "../reading/probes";
 import { serviceNames } from "../settings";
 import type { Daemon, HbaseSnapshot, RegionServer } from "../snapshot";
 

@@ -4,9 +4,9 @@ import { declareUnmonitoredDaemons, declarePartlyReadDaemons } from "../../share
 import { joinMemberNames } from "../../shared/daemons/masters";
 import { hadoopFindings } from "../../shared/hadoop/findings";
 import { stateUnderSummary } from "../../shared/health/hidden-findings";
-import { storageExitChecks, checkStartingMaster } from "../diagnostics";
-import { checkRegistration } from "../diagnostics/data-nodes";
-import { findMismatchedClusterId } from "../offline-data-nodes";
+import { storageExitChecks, checkStartingMaster } from "./diagnostics";
+import { checkRegistration } from "./diagnostics/data-nodes";
+import { findMismatchedClusterId } from "../model/offline-data-nodes";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
   isStoppedWithoutFsImage,
@@ -17,8 +17,8 @@ import {
   findDataNodeMemberName,
   type HdfsSnapshot,
 } from "../snapshot";
-import { isAutoFailoverEnabled } from "../takeover";
-import { listUnmonitoredDaemons } from "../unmonitored";
+import { isAutoFailoverEnabled } from "../model/takeover";
+import { listUnmonitoredDaemons } from "../model/unmonitored";
 import { each, isSafeToShutDown, hung, notRead } from "./rules";
 
 /**

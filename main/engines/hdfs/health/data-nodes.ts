@@ -1,9 +1,9 @@
 // The findings about the DataNodes that the active NameNode lists.
 import type { FindingGroup } from "../../api/findings";
 import { checkHostReachable } from "../../shared/investigate/check-host";
-import { failedDirectoryChecks } from "../diagnostics";
-import { checkDataNodeDisk } from "../diagnostics/blocks";
-import { checkRegistration } from "../diagnostics/data-nodes";
+import { failedDirectoryChecks } from "./diagnostics";
+import { checkDataNodeDisk } from "./diagnostics/blocks";
+import { checkRegistration } from "./diagnostics/data-nodes";
 import { dataNodeHeartbeatWarningMs, type HdfsSnapshot } from "../snapshot";
 import { createDataNodeHealthRule, isSafeToShutDown, inMaintenance } from "./rules";
 

@@ -3,8 +3,8 @@ import { isPortBlocked } from "../../../remote/probe/parse/connection-outcomes";
 import type { FindingGroup } from "../../api/findings";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { getProcessAgeMs } from "../../shared/hadoop/registration";
-import { sendsHeartbeats } from "../readings/data-ports";
-import type { ReportedDataNodeStatus } from "../readings/name-node";
+import { sendsHeartbeats } from "../reading/data-ports";
+import type { ReportedDataNodeStatus } from "../reading/name-node";
 import {
   findActiveNameNode,
   findDaemon,

@@ -1,15 +1,15 @@
 // The findings about blocks, space and checkpoints.
 import type { FindingGroup } from "../../api/findings";
-import { checkCorruptionReports, checkpointChecks } from "../diagnostics";
+import { checkCorruptionReports, checkpointChecks } from "./diagnostics";
 import {
   checkSafeMode,
   checkAbsentReplicas,
   checkLostBlocks,
   checkReplicationFactor,
   checkDataNodeDisk,
-} from "../diagnostics/blocks";
-import type { NameNodeStatus } from "../readings/name-node";
-import { describeSafeMode } from "../safe-mode";
+} from "./diagnostics/blocks";
+import type { NameNodeStatus } from "../reading/name-node";
+import { describeSafeMode } from "../model/safe-mode";
 import type { HdfsSnapshot } from "../snapshot";
 import { createFileSystemHealthRule } from "./rules";
 

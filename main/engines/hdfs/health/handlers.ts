@@ -1,5 +1,5 @@
 import type { FindingGroup } from "../../api/findings";
-import { handlersBusyChecks } from "../diagnostics";
+import { handlersBusyChecks } from "./diagnostics";
 import type { HdfsSnapshot } from "../snapshot";
 import { each } from "./rules";
 

@@ -2,7 +2,7 @@
 import type { FindingGroup } from "../../api/findings";
 import { detectNoActiveMaster, createTwoActiveRule, joinMemberNames } from "../../shared/daemons/masters";
 import { createDiffersFromMajorityRule } from "../../shared/health/member-rule";
-import { checkElection, checkControllerLogs, journalNodesSkippedChecks } from "../diagnostics";
+import { checkElection, checkControllerLogs, journalNodesSkippedChecks } from "./diagnostics";
 import {
   listActiveNameNodes,
   listFailedJournalNodes,
@@ -12,7 +12,7 @@ import {
   countWritableJournalNodes,
   type HdfsSnapshot,
 } from "../snapshot";
-import { listUnmonitoredNameNodes } from "../unmonitored";
+import { listUnmonitoredNameNodes } from "../model/unmonitored";
 import { wholeClusterResource } from "./rules";
 
 export const nameNodeFindings = {

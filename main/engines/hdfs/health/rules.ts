@@ -1,7 +1,7 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { declareDaemonFindings } from "../../shared/daemons/health";
-import type { ReportedDataNodeStatus, NameNodeStatus } from "../readings/name-node";
+import type { ReportedDataNodeStatus, NameNodeStatus } from "../reading/name-node";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,

@@ -1,15 +1,15 @@
 import type { FindingGroup } from "../../api/findings";
 import { hadoopFindings } from "../../shared/hadoop/findings";
-import { checkpointChecks } from "../diagnostics";
-import { checkClusterIds, checkRegistration } from "../diagnostics/data-nodes";
-import { checkObjectHolder } from "../diagnostics/objects";
-import { maxUncheckpointedTransactions } from "../edit-log";
-import { isAtObjectLimit } from "../readings/directories";
+import { checkpointChecks } from "./diagnostics";
+import { checkClusterIds, checkRegistration } from "./diagnostics/data-nodes";
+import { checkObjectHolder } from "./diagnostics/objects";
+import { maxUncheckpointedTransactions } from "../model/edit-log";
+import { isAtObjectLimit } from "../reading/directories";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/network/loopback";
 import { declareUnmonitoredMembers } from "../../shared/health/unmonitored";
-import { getOfflineDataNodes, findMismatchedClusterId, listServingDataNodes } from "../offline-data-nodes";
+import { getOfflineDataNodes, findMismatchedClusterId, listServingDataNodes } from "../model/offline-data-nodes";
 import {
   findActiveNameNode,
   findDataNodeMemberName,

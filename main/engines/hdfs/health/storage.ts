@@ -1,10 +1,10 @@
 import type { FindingGroup } from "../../api/findings";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { detectUnregisteredWorkers, getProcessAgeMs } from "../../shared/hadoop/registration";
-import { checkReservedSpace, checkDataNodeDisk } from "../diagnostics/blocks";
-import { checkRegistration } from "../diagnostics/data-nodes";
-import type { ReportedDataNodeStatus } from "../readings/name-node";
-import { listServingDataNodes } from "../offline-data-nodes";
+import { checkReservedSpace, checkDataNodeDisk } from "./diagnostics/blocks";
+import { checkRegistration } from "./diagnostics/data-nodes";
+import type { ReportedDataNodeStatus } from "../reading/name-node";
+import { listServingDataNodes } from "../model/offline-data-nodes";
 import { findActiveNameNode, findDataNodeMemberName, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
 import { wholeClusterResource, each } from "./rules";
 

@@ -3,17 +3,17 @@ import { joinMemberNames } from "../../shared/daemons/masters";
 import { stateUnderSummary } from "../../shared/health/hidden-findings";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { listControllerLinks, checkControllerLogs, listJournalLinks } from "../diagnostics";
-import { checkReportsToStandby } from "../diagnostics/data-nodes";
+import { listControllerLinks, checkControllerLogs, listJournalLinks } from "./diagnostics";
+import { checkReportsToStandby } from "./diagnostics/data-nodes";
 import {
   findNoOpFencingMethod,
   checkSshFenceKeyAuthorized,
   usesSshFence,
   canFenceWithoutSsh,
   type SshFenceProblem,
-} from "../fencing";
-import { findUnreachableNameNode } from "../lost-name-node";
-import { getNameNodeHealthCheckError } from "../readings/probes";
+} from "../reading/fencing";
+import { findUnreachableNameNode } from "../model/lost-name-node";
+import { getNameNodeHealthCheckError } from "../reading/probes";
 import {
   findDataNodesUnknownToStandby,
   findStandbyLag,
@@ -26,7 +26,7 @@ import {
   reliesOnSshFence,
   listUnfenceableNameNodes,
   listZooKeepersWithoutQuorum,
-} from "../takeover";
+} from "../model/takeover";
 import { wholeClusterResource, each, type HdfsHealthRule } from "./rules";
 
 /** Rules that check whether a failover would succeed now, one for each prerequisite. */

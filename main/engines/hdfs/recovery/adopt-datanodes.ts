@@ -9,9 +9,9 @@ import { canJudgeRights, createPathStateProbe } from "../../shared/investigate/p
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { buildRolesUnchangedConditions, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { warnOfFailedCheck } from "../../shared/safety/failed-check";
-import { findMismatchedClusterId } from "../offline-data-nodes";
-import { lookUpDirectories } from "../safety/directories";
-import { listUnmountedBlockers } from "../safety/start";
+import { findMismatchedClusterId } from "../model/offline-data-nodes";
+import { lookUpDirectories } from "./safety/directories";
+import { listUnmountedBlockers } from "./safety/start";
 import {
   findActiveNameNode,
   getActiveNameNodeStatus,

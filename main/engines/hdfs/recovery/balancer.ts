@@ -6,7 +6,7 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { compareVersionToBound } from "../../shared/versions";
-import { maxBalancerIterations, startBalancerScript } from "../readings/balancer-process";
+import { maxBalancerIterations, startBalancerScript } from "../reading/balancer-process";
 import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../views/utilization";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";

@@ -11,7 +11,7 @@ import { findActiveNameNode, isStoppedWithoutFsImage, type HdfsSnapshot, type Na
 import { conditions } from "./conditions";
 import { hdfsStartStopStepBuilders } from "./restart";
 import { defineMemberAction } from "../../shared/plans/member-action";
-import { listUnmountedBlockers } from "../safety/start";
+import { listUnmountedBlockers } from "./safety/start";
 
 /**
  * A script that runs `hdfs namenode -bootstrapStandby` and then starts the NameNode; its arguments are the account, the

@@ -11,9 +11,9 @@ import { createProcessStateConditionChecks } from "../../shared/process/member-p
 import { createUnreadBlocker } from "../../shared/health/failed-readings";
 import { checkMastersRead, checkOnlyActive } from "../../shared/daemons/masters";
 import { listPromotionBlockers } from "../../shared/safety/takeover";
-import { getOfflineDataNodes } from "../offline-data-nodes";
-import type { ReportedDataNodeStatus } from "../readings/name-node";
-import { listUnmonitoredNameNodes } from "../unmonitored";
+import { getOfflineDataNodes } from "../model/offline-data-nodes";
+import type { ReportedDataNodeStatus } from "../reading/name-node";
+import { listUnmonitoredNameNodes } from "../model/unmonitored";
 import {
   listActiveNameNodes,
   findActiveNameNode,
@@ -29,7 +29,7 @@ import {
   dataNodeHeartbeatWarningMs,
   type HdfsSnapshot,
 } from "../snapshot";
-import { checkControlled, getNameNodeGroup } from "../safety/candidates";
+import { checkControlled, getNameNodeGroup } from "./safety/candidates";
 import { balancerConditionChecks } from "./balancer-checks";
 import { nameNodeTakeoverChecks } from "./take-over-checks";
 import { memoizeByObject } from "../../shared/memoize";

@@ -5,8 +5,8 @@ import { checkFilesUnmanaged } from "../../shared/control/configuration-manager"
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
 import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
-import type { ReportedDataNodeStatus } from "../readings/name-node";
-import { listUnmonitoredNameNodes } from "../unmonitored";
+import type { ReportedDataNodeStatus } from "../reading/name-node";
+import { listUnmonitoredNameNodes } from "../model/unmonitored";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,

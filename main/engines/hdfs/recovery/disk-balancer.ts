@@ -16,7 +16,7 @@ import {
   computeMaxUtilizationDeviation,
   listVolumeStorageUsage,
 } from "../views/utilization";
-import { dataNodeRpcProtocolName } from "../readings/probes";
+import { dataNodeRpcProtocolName } from "../reading/probes";
 import { buildHdfsRpcLogin, type HdfsMemberConfig } from "../settings";
 import { findActiveNameNode, findDaemon, type HdfsSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

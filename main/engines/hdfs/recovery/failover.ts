@@ -11,7 +11,7 @@ import {
   type HdfsSnapshot,
   type NameNode,
 } from "../snapshot";
-import { isAutoFailoverEnabled } from "../takeover";
+import { isAutoFailoverEnabled } from "../model/takeover";
 import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";

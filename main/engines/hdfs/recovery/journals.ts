@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step, PlanLookup } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
-import type { JournalStorageInfo } from "../readings/journal-node";
+import type { JournalStorageInfo } from "../reading/journal-node";
 import { getJournalId, buildHdfsRpcLogin } from "../settings";
 import {
   listActiveNameNodes,
@@ -15,7 +15,7 @@ import {
 } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
-import { listUnmountedBlockers } from "../safety/start";
+import { listUnmountedBlockers } from "./safety/start";
 
 /** The timeout of a JournalNode recovery step. It allows for JournalNode metrics being up to ten seconds old. */
 const deadlineMs = 60_000;

@@ -5,7 +5,7 @@ import { planMemberFencing } from "../../shared/safety/fencing";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import { listActiveNameNodes, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { isAutoFailoverEnabled } from "../takeover";
+import { isAutoFailoverEnabled } from "../model/takeover";
 import { checks, conditions } from "./conditions";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { stateEffect } from "../../api/plan-parts";

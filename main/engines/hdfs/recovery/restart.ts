@@ -11,7 +11,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { checkMastersRead } from "../../shared/daemons/masters";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
-import { findExcessiveEditLogBacklog } from "../edit-log";
+import { findExcessiveEditLogBacklog } from "../model/edit-log";
 import {
   findActiveNameNode,
   findFailoverController,
@@ -24,12 +24,12 @@ import {
   hasSingleNameNode,
   listActiveNameNodes,
 } from "../snapshot";
-import { findSafeModeReason } from "../safe-mode";
-import { canTakeOverAutomatically } from "../tolerance";
-import { areControllersUnused, reliesOnSshFence } from "../takeover";
-import { lookUpDirectories } from "../safety/directories";
-import { assessDirectories } from "../safety/start";
-import { findUnreachableNameNode } from "../lost-name-node";
+import { findSafeModeReason } from "../model/safe-mode";
+import { canTakeOverAutomatically } from "../model/tolerance";
+import { areControllersUnused, reliesOnSshFence } from "../model/takeover";
+import { lookUpDirectories } from "./safety/directories";
+import { assessDirectories } from "./safety/start";
+import { findUnreachableNameNode } from "../model/lost-name-node";
 import { checks, conditions } from "./conditions";
 import { buildJournalResyncStep, findRollEditsBlocker } from "./journals";
 

@@ -19,7 +19,7 @@ import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings, redirectWarning } from "./restart";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
-import { assessDirectories } from "../safety/start";
+import { assessDirectories } from "./safety/start";
 
 /**
  * Restarts the DataNodes one at a time, for example after a configuration change. The next one is stopped only after

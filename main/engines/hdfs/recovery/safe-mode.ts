@@ -4,10 +4,15 @@ import { formatNameList } from "../../../../contract/logic/verdicts";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
-import type { NameNodeStatus } from "../readings/name-node";
-import { createLostFilesProbe, describeLostFiles } from "../readings/lost-files";
-import { getNameNodeHealthCheckError } from "../readings/probes";
-import { areAwaitedBlocksGone, findSafeModeReason, listAwaitedDataNodes, type SafeModeReason } from "../safe-mode";
+import type { NameNodeStatus } from "../reading/name-node";
+import { createLostFilesProbe, describeLostFiles } from "../reading/lost-files";
+import { getNameNodeHealthCheckError } from "../reading/probes";
+import {
+  areAwaitedBlocksGone,
+  findSafeModeReason,
+  listAwaitedDataNodes,
+  type SafeModeReason,
+} from "../model/safe-mode";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";

@@ -5,7 +5,7 @@ import type { PlanLookup, RecoveryAction, Step } from "../../api/recovery";
 import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
 import { buildWaitStep } from "../../shared/start/cold-start/steps";
 import { putLast } from "../../shared/plans/stop-cluster";
-import { assessDirectories, describeHdfsStart } from "../safety/start";
+import { assessDirectories, describeHdfsStart } from "./safety/start";
 import {
   countJournalNodes,
   findActiveNameNode,
@@ -15,7 +15,7 @@ import {
   type HdfsDaemon,
   type HdfsSnapshot,
 } from "../snapshot";
-import { areControllersUnused, isAutoFailoverEnabled } from "../takeover";
+import { areControllersUnused, isAutoFailoverEnabled } from "../model/takeover";
 import { conditions } from "./conditions";
 import { buildActivateNameNodeOperation } from "./manual-failover";
 import { hdfsStartStopStepBuilders, isUnformatted, listUnreadablePeerWarnings } from "./restart";

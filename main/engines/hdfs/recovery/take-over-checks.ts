@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberConditionParams } from "../../shared/plans/conditions";
-import { findUnreachableNameNode } from "../lost-name-node";
+import { findUnreachableNameNode } from "../model/lost-name-node";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions for taking over from an unreachable NameNode. */

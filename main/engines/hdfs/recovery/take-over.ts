@@ -6,8 +6,8 @@ import {
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
 } from "../../shared/process/member-process";
-import { canFenceWithoutSsh } from "../fencing";
-import { findUnreachableNameNode } from "../lost-name-node";
+import { canFenceWithoutSsh } from "../reading/fencing";
+import { findUnreachableNameNode } from "../model/lost-name-node";
 import { findFailoverController, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { listStandbys, buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";

@@ -14,7 +14,7 @@ import {
   createNotApplicableMetric,
 } from "../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
-import type { NameNodeStatus } from "../readings/name-node";
+import type { NameNodeStatus } from "../reading/name-node";
 import {
   listActiveNameNodes,
   findActiveNameNode,

@@ -1,4 +1,4 @@
-import type { DiskBalancerPlan } from "../readings/data-node";
+import type { DiskBalancerPlan } from "../reading/data-node";
 import {
   findDataNodeMemberName,
   getActiveNameNodeStatus,

@@ -3,9 +3,9 @@ import type { DetectedProblem } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
-import { controllerChecks } from "../diagnostics";
-import { formatTruncatedList, summarizePartitionCountAndNames } from "../name-lists";
-import { formatPartitionName, type Partition } from "../readings/parsers";
+import { controllerChecks } from "./diagnostics";
+import { formatTruncatedList, summarizePartitionCountAndNames } from "../model/name-lists";
+import { formatPartitionName, type Partition } from "../reading/parsers";
 import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 
 const cluster = { kind: "cluster" } as const;

@@ -5,8 +5,8 @@ import type { Breakdown } from "../../../../contract/model/parts";
 import type { Measurements } from "../../../../contract/model/thresholds";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { checkConsumers } from "../diagnostics/consumers";
-import { checkLagSpread } from "../diagnostics/lag";
+import { checkConsumers } from "./diagnostics/consumers";
+import { checkLagSpread } from "./diagnostics/lag";
 import {
   countWritten,
   estimateConsumerLagMs,
@@ -15,10 +15,10 @@ import {
   listStalledPartitions,
   type ConsumerGroup,
   type ConsumerPartitionProgress,
-} from "../groups";
+} from "../model/groups";
 import type { KafkaSnapshot } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
-import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
+import { formatTruncatedList } from "../model/name-lists";
+import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../model/transactions";
 
 type FindingParams = Readonly<Record<string, MessageParam>>;
 

@@ -2,16 +2,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { FindingRule, DetectedProblem } from "../../api/rules";
-import { partitionsLackReplicasChecks } from "../diagnostics";
-import { checkAutomaticRebalance } from "../diagnostics/leaders";
+import { partitionsLackReplicasChecks } from "./diagnostics";
+import { checkAutomaticRebalance } from "./diagnostics/leaders";
 import {
   isCanaryPartition,
   summarizePartitionCountAndNames,
   isUserPartition,
   formatTruncatedList,
-} from "../name-lists";
-import { type PartitionWithIsrStatus, listLiveInSyncReplicas } from "../partitions";
-import { formatPartitionName } from "../readings/parsers";
+} from "../model/name-lists";
+import { type PartitionWithIsrStatus, listLiveInSyncReplicas } from "../model/partitions";
+import { formatPartitionName } from "../reading/parsers";
 import { type KafkaSnapshot, listNonPreferredLeaders } from "../snapshot";
 import { cluster, serverFindingCodes, defineServerRule, offsetsTopic } from "./common";
 

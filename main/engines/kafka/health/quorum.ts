@@ -2,8 +2,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import { createDiffersFromMajorityRule } from "../../shared/health/member-rule";
-import { checkQuorumLinks, checkLoginLogs, selectRunningControllers } from "../diagnostics/peers";
-import { listPossibleActiveControllers } from "../quorum";
+import { checkQuorumLinks, checkLoginLogs, selectRunningControllers } from "./diagnostics/peers";
+import { listPossibleActiveControllers } from "../model/quorum";
 import { type KafkaServer, listControllers, type KafkaSnapshot } from "../snapshot";
 import { serverFindingCodes, cluster } from "./common";
 

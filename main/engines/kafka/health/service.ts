@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { selectBrokers, coordinatorStuckLoadingChecks, checkCleanerLog } from "../diagnostics";
-import { createExitChecks } from "../diagnostics/exit";
+import { selectBrokers, coordinatorStuckLoadingChecks, checkCleanerLog } from "./diagnostics";
+import { createExitChecks } from "./diagnostics/exit";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
+import { formatTruncatedList } from "../model/name-lists";
 import { offsetsTopic } from "./common";
 
 const cluster = { kind: "cluster" } as const;

@@ -2,7 +2,7 @@ import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { serverFindings } from "../../shared/findings";
 import { createDisagreementRule } from "../../shared/health/member-rule";
-import { listQuorumResponseIds } from "../quorum";
+import { listQuorumResponseIds } from "../model/quorum";
 import {
   getServerName,
   listUnmonitoredServerNames,
@@ -10,7 +10,7 @@ import {
   type KafkaSnapshot,
   isControllerConfirmedByZooKeeper,
 } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
+import { formatTruncatedList } from "../model/name-lists";
 
 type Rule = FindingRule<KafkaSnapshot>;
 

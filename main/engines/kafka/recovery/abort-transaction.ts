@@ -4,8 +4,8 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { buildKafkaRequest } from "../settings";
 import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
-import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../transactions";
+import { formatTruncatedList } from "../model/name-lists";
+import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../model/transactions";
 import { conditions } from "./conditions";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 

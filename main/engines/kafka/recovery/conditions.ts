@@ -2,17 +2,13 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { createQuorumChecks } from "../../shared/quorum/voting";
-import { formatPartitionName, type ReplicationThrottleSetting } from "../readings/parsers";
-import { listFailedLogDirectories } from "../directories";
-import type { LogDirectoryDiskState } from "../readings/on-disk";
-import {
-  computeReplicaCopyProgress,
-  listMisplacedPartitions,
-  checkDiskSpaceForPlacement,
-} from "../placement/placement";
-import { checkThrottlesRemoved, checkThrottlesSet } from "../placement/throttle";
-import type { OpenTransaction } from "../transactions";
-import { kafkaQuorumAdapter, isMetadataCaughtUp } from "../quorum";
+import { formatPartitionName, type ReplicationThrottleSetting } from "../reading/parsers";
+import { listFailedLogDirectories } from "../model/directories";
+import type { LogDirectoryDiskState } from "../reading/on-disk";
+import { computeReplicaCopyProgress, listMisplacedPartitions, checkDiskSpaceForPlacement } from "./placement/placement";
+import { checkThrottlesRemoved, checkThrottlesSet } from "./placement/throttle";
+import type { OpenTransaction } from "../model/transactions";
+import { kafkaQuorumAdapter, isMetadataCaughtUp } from "../model/quorum";
 import {
   listControllers,
   getPartitionCounts,

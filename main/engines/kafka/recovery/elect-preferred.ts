@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import { formatTruncatedList } from "../name-lists";
+import { formatTruncatedList } from "../model/name-lists";
 import { getServerName, listNonPreferredLeaders, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildPreferredElectionStep } from "./steps";

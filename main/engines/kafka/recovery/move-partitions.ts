@@ -3,8 +3,8 @@ import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryOptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import { listPartitionPlacements, listBrokerCapacities } from "../placement/placement";
-import { describeStockReassignmentCost } from "../placement/preview";
+import { listPartitionPlacements, listBrokerCapacities } from "./placement/placement";
+import { describeStockReassignmentCost } from "./placement/preview";
 import {
   getPartitionCounts,
   findServer,
@@ -12,15 +12,15 @@ import {
   type KafkaSnapshot,
   type KafkaServer,
 } from "../snapshot";
-import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "../placement/placement-model";
+import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "./placement/placement-model";
 import {
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
   planMovesOffOverloadedBroker,
   type RebalanceResult,
-} from "../placement/rebalance";
-import { checkThrottlesVerifiable } from "../placement/throttle";
+} from "./placement/rebalance";
+import { checkThrottlesVerifiable } from "./placement/throttle";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan, partitionReassignmentOptions } from "./moves";
 

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import type { ReplicationThrottleSetting } from "../readings/parsers";
+import type { ReplicationThrottleSetting } from "../reading/parsers";
 import { findBrokerForAdminRequests, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { groupThrottlesByBroker, listThrottles } from "../placement/throttle";
+import { groupThrottlesByBroker, listThrottles } from "./placement/throttle";
 import { checks, conditions } from "./conditions";
 import { buildRemoveThrottlesRequest, buildSetThrottlesRequest } from "./throttles";
 

@@ -6,7 +6,7 @@ import { kafkaStartStopStepBuilders } from "./steps";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { willWaitForQuorum } from "../../shared/quorum/voter-start";
-import { assessEmptiedBroker } from "../safety/broker-start";
+import { assessEmptiedBroker } from "./safety/broker-start";
 import { leaderChangeLimits } from "./unawaited-writes";
 
 /**

@@ -2,14 +2,14 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
-import { listFailedLogDirectories, listLostReplicas } from "../directories";
-import type { LogDirectoryDiskState } from "../readings/on-disk";
+import { listFailedLogDirectories, listLostReplicas } from "../model/directories";
+import type { LogDirectoryDiskState } from "../reading/on-disk";
 import { findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
+import { formatTruncatedList } from "../model/name-lists";
 import { checks, conditions } from "./conditions";
 import { kafkaStartStopStepBuilders } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";
-import { formatPartitionName } from "../readings/parsers";
+import { formatPartitionName } from "../reading/parsers";
 
 const formatTimeoutMs = 30_000;
 

@@ -20,7 +20,7 @@ import {
   type KafkaServer,
   usesZooKeeper,
 } from "../snapshot";
-import { formatTruncatedList } from "../name-lists";
+import { formatTruncatedList } from "../model/name-lists";
 import { checks, conditions } from "./conditions";
 import { buildPreferredElectionStep, rollingRestartStepBuilders } from "./steps";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";

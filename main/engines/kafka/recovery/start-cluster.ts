@@ -1,9 +1,9 @@
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
 import { countMajority } from "../../shared/quorum/voter-start";
-import { kafkaSafety } from "../safety";
-import { assessEmptiedBroker } from "../safety/broker-start";
-import { readMetadataLog } from "../safety/storage";
+import { kafkaSafety } from "./safety";
+import { assessEmptiedBroker } from "./safety/broker-start";
+import { readMetadataLog } from "./safety/storage";
 import { listControllers, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { kafkaStartStopStepBuilders } from "./steps";

@@ -2,7 +2,7 @@ import { createMessage, type MessageCode } from "../../../../contract/i18n/messa
 import type { KafkaCall } from "../../../remote/probe/probe";
 import type { Condition, Step } from "../../api/recovery";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
-import type { Partition } from "../readings/parsers";
+import type { Partition } from "../reading/parsers";
 import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import { conditions } from "./conditions";

@@ -5,10 +5,10 @@ import {
   throttleRateSettings,
   topicResourceType,
   type ReplicationThrottleSetting,
-} from "../readings/parsers";
+} from "../reading/parsers";
 import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import type { PartitionMove } from "../placement/placement-model";
+import type { PartitionMove } from "./placement/placement-model";
 
 const [set, remove] = [0, 1];
 

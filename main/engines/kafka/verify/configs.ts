@@ -12,8 +12,8 @@ import {
 } from "../../shared/settings/api";
 import { describeRejection, isSameValue } from "../../shared/settings/check-value";
 import type { SettingDetail } from "../../shared/verify/api";
-import { brokerResourceType, throwOnErrorCode, topicResourceType } from "../readings/parsers";
-import { locateConfigFile } from "../safety/launch-settings";
+import { brokerResourceType, throwOnErrorCode, topicResourceType } from "../reading/parsers";
+import { locateConfigFile } from "../recovery/safety/launch-settings";
 import { buildKafkaRequest } from "../settings";
 import { findBrokerForAdminRequests, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 

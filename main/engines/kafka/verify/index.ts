@@ -5,7 +5,7 @@ import type { EngineComparison, SendQuery, SettingChange, SettingFix, SettingSou
 import { correctInFile, formatPropertyLine, runInShell } from "../../shared/verify/instructions";
 import { filterSettings, parsePropertyLines, readSettingLines } from "../../shared/verify/setting-values";
 import { requireLeader } from "../../shared/verify/units";
-import { locateConfigFile } from "../safety/launch-settings";
+import { locateConfigFile } from "../recovery/safety/launch-settings";
 import { buildKafkaRequest } from "../settings";
 import { findBrokerForAdminRequests, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 import { buildDescribeRequest, describeConfig, kafkaEditor, parseConfigs, sources } from "./configs";

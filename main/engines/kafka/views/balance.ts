@@ -5,14 +5,18 @@ import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../
 import { chooseBalanceGoal, withoutGoal } from "../../shared/views/balance-goal";
 import { measure, type Metric } from "../../shared/views/metric-table";
 import { computeDistributionAcrossMembers, distributeMetric } from "../../shared/views/shares";
-import { formatPartitionName, type LogDirectory } from "../readings/parsers";
+import { formatPartitionName, type LogDirectory } from "../reading/parsers";
 import { kafkaMetrics } from "./metrics";
-import { computeReplicaCopyProgress, listPartitionPlacements, listBrokerCapacities } from "../placement/placement";
+import {
+  computeReplicaCopyProgress,
+  listPartitionPlacements,
+  listBrokerCapacities,
+} from "../recovery/placement/placement";
 import { allPartitionsTargetName, rebalancePartitions } from "../recovery/move-partitions";
 import { checkZooKeeperConfirmsController } from "../recovery/zookeeper-mode";
 import { getServerName, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import type { PartitionMove } from "../placement/placement-model";
-import { planPartitionRebalance } from "../placement/rebalance";
+import type { PartitionMove } from "../recovery/placement/placement-model";
+import { planPartitionRebalance } from "../recovery/placement/rebalance";
 
 const tolerance = 1.2;
 

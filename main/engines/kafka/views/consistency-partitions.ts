@@ -5,7 +5,7 @@ import {
 } from "../../../../contract/model/consistency";
 import { createMessage } from "../../../../contract/i18n/message";
 import { createMetricWithValue, createMissingMetric } from "../../shared/views/metric-values";
-import type { PartitionWithIsrStatus } from "../partitions";
+import type { PartitionWithIsrStatus } from "../model/partitions";
 import { getServerName, type KafkaSnapshot } from "../snapshot";
 
 type PartitionHealthState = (typeof kafkaPartitionHealthStates)[number];

@@ -9,10 +9,10 @@ import {
   computeConsumerGroupProgress,
   type ConsumerGroup,
   type ConsumerGroupProgress,
-} from "../groups";
-import { formatPartitionName, type LocalQuorumState } from "../readings/parsers";
+} from "../model/groups";
+import { formatPartitionName, type LocalQuorumState } from "../reading/parsers";
 import { summarizePartitionHealth } from "./consistency-partitions";
-import { listFailedLogDirectories, listLostReplicas } from "../directories";
+import { listFailedLogDirectories, listLostReplicas } from "../model/directories";
 import {
   listControllers,
   getServerName,

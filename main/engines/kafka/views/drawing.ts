@@ -1,6 +1,6 @@
 import type { TopologyLayout, ReplicationLink } from "../../../../contract/model/topology";
 import { createMetricWithValue } from "../../shared/views/metric-values";
-import { kafkaQuorumAdapter, listQuorumResponseIds } from "../quorum";
+import { kafkaQuorumAdapter, listQuorumResponseIds } from "../model/quorum";
 import { listControllers, type KafkaSnapshot } from "../snapshot";
 
 /**

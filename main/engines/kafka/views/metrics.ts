@@ -13,10 +13,10 @@ import {
   createNotApplicableMetric,
   notApplicable,
 } from "../../shared/views/metric-values";
-import type { BrokerPartitionCounts } from "../partitions";
+import type { BrokerPartitionCounts } from "../model/partitions";
 import { getPartitionCounts, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { countBytesSentByBusiestInterface, countLogGrowthBytes, metricsSources } from "./traffic";
-import { computeRatePerSecond } from "./usage";
+import { countBytesSentByBusiestInterface, countLogGrowthBytes, metricsSources } from "../reading/traffic";
+import { computeRatePerSecond } from "../reading/usage";
 
 export const keyMetrics = ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"];
 

@@ -4,7 +4,7 @@ import type { FailureCount } from "../../../../contract/model/activity";
 import { parseSqlRows } from "../../../remote/probe/parse/rows";
 import type { Probe } from "../../../remote/probe/probe";
 import type { RequestCounters } from "../../api/activity";
-import { createSqlProbe, getSessions, getVariables } from "../readings/sql-probe";
+import { createSqlProbe, getSessions, getVariables } from "../reading/sql-probe";
 import type { MysqlSettings } from "../settings";
 
 /** Cumulative counters by name. One that the server lacks is absent. */

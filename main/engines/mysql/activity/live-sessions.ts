@@ -14,8 +14,8 @@ import {
   type SessionCommandRequest,
   type SessionProtocol,
 } from "../../api/sessions";
-import { metadataWaitsStatement, parseLockWaits, rowWaitsStatements, systemTime } from "../readings/locks";
-import { createSqlProbe } from "../readings/sql-probe";
+import { metadataWaitsStatement, parseLockWaits, rowWaitsStatements, systemTime } from "../reading/locks";
+import { createSqlProbe } from "../reading/sql-probe";
 import { buildMysqlLogin, type MysqlMemberConfig } from "../settings";
 import { classifyWait } from "./sample";
 

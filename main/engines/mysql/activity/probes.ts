@@ -1,8 +1,8 @@
 import { parseSqlRows } from "../../../remote/probe/parse/rows";
 import type { Probe } from "../../../remote/probe/probe";
 import { condenseStatements } from "../../../remote/probe/shapes/statement-shape";
-import type { LockWait } from "../readings/locks";
-import { createSqlProbe, getSessions, getVariables } from "../readings/sql-probe";
+import type { LockWait } from "../reading/locks";
+import { createSqlProbe, getSessions, getVariables } from "../reading/sql-probe";
 import type { MysqlMemberConfig } from "../settings";
 import { createStatementTotalsProbe, type Counters } from "./counters";
 import { createSampleProbe, createShortWaitsProbe, type MysqlSample } from "./sample";

@@ -11,8 +11,8 @@ import {
   type SessionSample,
 } from "../../api/activity";
 import { hasStrayWriter, toSenders, type Senders } from "../../shared/load/offered-writes";
-import { getTally } from "../canary/tally";
-import { acceptsWrites } from "../readings/server-state";
+import { getTally } from "../clients/canary/tally";
+import { acceptsWrites } from "../reading/server-state";
 import { listRunningServers, type MysqlServer, type MysqlSnapshot } from "../snapshot";
 import { countDeniedLogins, measureRecentWork, namesErrors, refusedWriteKinds, unnamedError } from "./counters";
 import { maxTables } from "./tables";

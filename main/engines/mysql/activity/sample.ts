@@ -4,9 +4,9 @@ import { parseSqlRows, type SqlRow } from "../../../remote/probe/parse/rows";
 import type { Probe, Probes, Readings } from "../../../remote/probe/probe";
 import { condenseStatements } from "../../../remote/probe/shapes/statement-shape";
 import { longStatementMs, type ActiveSessions, type SessionSample } from "../../api/activity";
-import type { ServerStatus } from "../readings/activity";
-import { parseLockWaits, rowWaitsStatements, type LockWait } from "../readings/locks";
-import { createSqlProbe, getSessions, getValue } from "../readings/sql-probe";
+import type { ServerStatus } from "../reading/activity";
+import { parseLockWaits, rowWaitsStatements, type LockWait } from "../reading/locks";
+import { createSqlProbe, getSessions, getValue } from "../reading/sql-probe";
 import type { MysqlMemberConfig, MysqlSettings } from "../settings";
 import { canaryName } from "../../api/clients";
 

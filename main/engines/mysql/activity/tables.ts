@@ -14,11 +14,11 @@ import {
   type SeriesResponses,
 } from "../../../remote/probe/probe";
 import type { CatalogueTable } from "../../api/activity";
-import type { ServerStatus } from "../readings/activity";
-import { getSessions, getValue, getVariables } from "../readings/sql-probe";
+import type { ServerStatus } from "../reading/activity";
+import { getSessions, getValue, getVariables } from "../reading/sql-probe";
 import { buildMysqlLogin, type MysqlSettings } from "../settings";
 import { parseKeyUse, type KeyUse } from "./limits";
-import { otherDatabasesSql } from "../readings/catalog";
+import { otherDatabasesSql } from "../reading/catalog";
 
 export interface TableReadings {
   readonly tables: readonly CatalogueTable[];

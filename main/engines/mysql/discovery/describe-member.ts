@@ -5,9 +5,9 @@ import { findNearestAddress, resolveHostNamesRemotely } from "../../shared/netwo
 import { isLocalOnlyAddress, isLoopback } from "../../shared/network/loopback";
 import { resolveHostPath } from "../../shared/paths";
 import { parseServiceControl, type Container } from "../../shared/control/service-control";
-import { isOptionOn } from "../readings/option-files";
-import { parseHostList, removePort } from "../readings/server-state";
-import { findWrittenLogFile } from "../log-files";
+import { isOptionOn } from "../reading/option-files";
+import { parseHostList, removePort } from "../reading/server-state";
+import { findWrittenLogFile } from "./log-files";
 import type { MysqlSettings } from "../settings";
 import type { Installation } from "./inspect-process";
 import type { ServerReport } from "./log-in";

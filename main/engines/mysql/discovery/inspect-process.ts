@@ -13,7 +13,7 @@ import {
   parseBootOptions,
   selectLaunchOptions,
   type BootOptions,
-} from "../readings/option-files";
+} from "../reading/option-files";
 import type { MysqlSettings } from "../settings";
 
 const serverNames = ["mysqld", "mariadbd", "mysqld-debug"];

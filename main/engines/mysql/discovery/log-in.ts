@@ -11,17 +11,17 @@ import {
   sessionsStatements,
   statusStatement,
   type ServerStatus,
-} from "../readings/activity";
-import { channelStatements, parseChannels, type ReplicationChannel } from "../readings/channels";
-import { buildMonitoringGrant } from "../privileges";
+} from "../reading/activity";
+import { channelStatements, parseChannels, type ReplicationChannel } from "../reading/channels";
+import { buildMonitoringGrant } from "./privileges";
 import {
   groupMembersStatement,
   parseGroupMembers,
   parseRegisteredReplicas,
   registeredReplicasStatements,
   type GroupMember,
-} from "../readings/probes";
-import { parseOnlyRow, parseVariables, variablesStatement, type ServerVariables } from "../readings/server-state";
+} from "../reading/probes";
+import { parseOnlyRow, parseVariables, variablesStatement, type ServerVariables } from "../reading/server-state";
 import { buildMysqlLogin, isInContainer, type MysqlSettings } from "../settings";
 import type { Installation } from "./inspect-process";
 

@@ -5,7 +5,7 @@ import type { DiscoveryContext, HostDiscoveryResult } from "../../api/discovery"
 import { runElevated } from "../../shared/control/host-access";
 import { getFileName } from "../../shared/paths";
 import { serializeServiceControl } from "../../shared/control/service-control";
-import { selectLaunchOptions } from "../readings/option-files";
+import { selectLaunchOptions } from "../reading/option-files";
 import type { MysqlSettings } from "../settings";
 import { describeMember, type SourceAddress } from "./describe-member";
 import { applyOptions, buildDefaultSettings, getBaseDirectory, listOptionFiles, readOptions } from "./inspect-process";

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
-import { memberChecks } from "../diagnostics";
+import { memberChecks } from "./diagnostics";
 import {
   getGaleraStatus,
   getGroupView,
@@ -9,10 +9,10 @@ import {
   hasQuorum,
   isClusterWriter,
   listClusteredServers,
-} from "../groups";
-import { checkSlowAppliers } from "../investigate/sessions";
-import { listSlowAppliers } from "../slow-appliers";
-import { acceptsWrites } from "../readings/server-state";
+} from "../model/groups";
+import { checkSlowAppliers } from "./diagnostics/sessions";
+import { listSlowAppliers } from "../model/slow-appliers";
+import { acceptsWrites } from "../reading/server-state";
 import { isDown, isDownstreamOf, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { measureFlowControlShare } from "../views/metrics";
 import { createRunningServerRule, joinNames } from "./rules";

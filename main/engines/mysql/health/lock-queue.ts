@@ -1,5 +1,5 @@
 import type { FindingGroup } from "../../api/findings";
-import { formatSessions, formatWaitChain, listBlockingSessions } from "../locks";
+import { formatSessions, formatWaitChain, listBlockingSessions } from "../model/locks";
 import type { MysqlSnapshot } from "../snapshot";
 import { createRunningServerRule } from "./rules";
 

@@ -2,18 +2,18 @@ import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
-import { checkLostSource, receiverChecks } from "../diagnostics";
-import { checkApplierWork } from "../investigate/sessions";
-import { checkReceiverError, checkApplierError } from "../investigate/threads";
+import { checkLostSource, receiverChecks } from "./diagnostics";
+import { checkApplierWork } from "./diagnostics/sessions";
+import { checkReceiverError, checkApplierError } from "./diagnostics/threads";
 import {
   compareBinlogPositions,
   hasChannelReceived,
   isCoordinatorError,
   type ReplicationError,
   removeStatement,
-} from "../readings/channels";
-import { findErrantGtids, findGtidsLostByPrimary, listSourcesWithPurgedLogs } from "../divergence";
-import { abbreviateGtids } from "../gtid";
+} from "../reading/channels";
+import { findErrantGtids, findGtidsLostByPrimary, listSourcesWithPurgedLogs } from "../model/divergence";
+import { abbreviateGtids } from "../model/gtid";
 import {
   isReplicating,
   listLinks,
@@ -22,7 +22,7 @@ import {
   measureProvenLagMs,
   silenceLimitMs,
   type ReplicationLink,
-} from "../lag";
+} from "../model/lag";
 import {
   findSolePrimary,
   formatSourceName,
@@ -34,7 +34,7 @@ import {
   listPrimaries,
 } from "../snapshot";
 import { createRunningServerRule, joinNames, type Rule } from "./rules";
-import { listActiveMasters } from "../pair";
+import { listActiveMasters } from "../model/pair";
 
 const unreceivedWatchBytes = 64 << 20;
 const slowReceiverMs = 5_000;

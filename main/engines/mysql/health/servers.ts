@@ -4,9 +4,9 @@ import type { FindingGroup } from "../../api/findings";
 import type { SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
-import { checkConnectionHolders, checkStatementHolders, checkOldTransaction } from "../investigate/sessions";
-import { listLinks, listLinksOfServer, isReplicating } from "../lag";
-import { buildMonitoringGrant } from "../privileges";
+import { checkConnectionHolders, checkStatementHolders, checkOldTransaction } from "./diagnostics/sessions";
+import { listLinks, listLinksOfServer, isReplicating } from "../model/lag";
+import { buildMonitoringGrant } from "../discovery/privileges";
 import { isFenced, describeDataDirectory } from "../recovery/history";
 import {
   formatSourceName,
@@ -20,7 +20,7 @@ import {
   type MysqlSnapshot,
 } from "../snapshot";
 import { createRunningServerRule, createServerRule, joinNames, listStateEvidence } from "./rules";
-import { listActiveMasters } from "../pair";
+import { listActiveMasters } from "../model/pair";
 import { adviseOnTotalLoss } from "../../shared/safety/total-loss";
 
 const longUndoHistoryLength = 1_000_000;

@@ -2,8 +2,8 @@ import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { serverFindings } from "../../shared/findings";
 import { createDisagreementRule } from "../../shared/health/member-rule";
-import { startsReadOnly } from "../readings/option-files";
-import { acceptsWrites, listRelaxedDurability } from "../readings/server-state";
+import { startsReadOnly } from "../reading/option-files";
+import { acceptsWrites, listRelaxedDurability } from "../reading/server-state";
 import {
   findSolePrimary,
   listReplicas,
@@ -12,11 +12,11 @@ import {
   type ServerState,
   assignsGtids,
 } from "../snapshot";
-import { getProductName } from "../versions";
-import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
-import { listHiddenConflicts } from "../safety/filters";
-import { mysqlSafety } from "../safety/facts";
-import { unfitReasons } from "../safety/takeover";
+import { getProductName } from "../reading/versions";
+import { isDisabledByReplication, joinEventNames } from "../reading/catalog";
+import { listHiddenConflicts } from "../recovery/safety/filters";
+import { mysqlSafety } from "../recovery/safety/facts";
+import { unfitReasons } from "../recovery/safety/takeover";
 import { createRunningServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
 
 function createSettingsDifferRule(pick: (state: ServerState) => string | null): Rule {

@@ -1,8 +1,8 @@
 import type { FindingGroup } from "../../api/findings";
 import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../shared/health/unmonitored";
-import { findGroupMemberServer, getGaleraStatus, getGroupView, listClusteredServers } from "../groups";
-import { listLinks } from "../lag";
-import { removePort } from "../readings/server-state";
+import { findGroupMemberServer, getGaleraStatus, getGroupView, listClusteredServers } from "../model/groups";
+import { listLinks } from "../model/lag";
+import { removePort } from "../reading/server-state";
 import {
   findServerByAddress,
   formatSourceName,

@@ -1,11 +1,11 @@
 import type { FindingGroup } from "../../api/findings";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { acknowledgementChecks } from "../diagnostics";
-import { checkSlowAppliers } from "../investigate/sessions";
-import type { Sessions } from "../readings/activity";
-import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
+import { acknowledgementChecks } from "./diagnostics";
+import { checkSlowAppliers } from "./diagnostics/sessions";
+import type { Sessions } from "../reading/activity";
+import { getGaleraStatus, getMembership, isClusterWriter } from "../model/groups";
 import { measureIncrease } from "../views/metrics";
-import { acceptsWrites, isSemiSyncStrict } from "../readings/server-state";
+import { acceptsWrites, isSemiSyncStrict } from "../reading/server-state";
 import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { createRunningServerRule } from "./rules";
 

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { compareVersionToBound } from "../../shared/versions";
-import { hasReachedGtids } from "../gtid";
+import { hasReachedGtids } from "../model/gtid";
 import {
   getReceivedGtids,
   listReplicas,
@@ -9,10 +9,10 @@ import {
   listClusterChannels,
   listPrimaries,
 } from "../snapshot";
-import { describeBackupLock } from "../locks";
+import { describeBackupLock } from "../model/locks";
 import { getUnavailableGtids } from "./conditions";
 import { countExtraTransactions, getHeldGtids, getReplicatedGtids } from "./history";
-import { compareReceivedPositions, hasUnappliedEvents, usesFilePositions } from "../positions";
+import { compareReceivedPositions, hasUnappliedEvents, usesFilePositions } from "../model/positions";
 
 /** Returns the reason that a server's source cannot be changed by GTID, or null. */
 export function checkUsesGtids(server: RunningServer): Message | null {

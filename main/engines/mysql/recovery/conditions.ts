@@ -6,7 +6,7 @@ import {
   createProcessStateConditionChecks,
   isMemberStateUnknown,
 } from "../../shared/process/member-process";
-import { type ReplicationChannel, removeStatement } from "../readings/channels";
+import { type ReplicationChannel, removeStatement } from "../reading/channels";
 import {
   abbreviateGtids,
   countMissingTransactions,
@@ -16,9 +16,9 @@ import {
   compareGtids,
   intersectGtids,
   uniteGtids,
-} from "../gtid";
-import { startsReadOnly } from "../readings/option-files";
-import { acceptsWrites } from "../readings/server-state";
+} from "../model/gtid";
+import { startsReadOnly } from "../reading/option-files";
+import { acceptsWrites } from "../reading/server-state";
 import {
   findChannelSource,
   findServer,
@@ -32,10 +32,10 @@ import {
   listClusterChannels,
   getGtidOrigin,
 } from "../snapshot";
-import { getNeededFile } from "../binary-logs/needs";
-import { compareFiles } from "../binary-logs/stored-files";
-import { listLinks } from "../lag";
-import { describeBackupLock, listBlockingSessions } from "../locks";
+import { getNeededFile } from "../model/binary-logs/needs";
+import { compareFiles } from "../model/binary-logs/stored-files";
+import { listLinks } from "../model/lag";
+import { describeBackupLock, listBlockingSessions } from "../model/locks";
 import {
   countExtraTransactions,
   findDataFiles,
@@ -48,7 +48,7 @@ import {
   selectClusterGtids,
 } from "./history";
 import { compareVersionToBound } from "../../shared/versions";
-import { checkAppliedByPosition, describePosition, formatPosition } from "../positions";
+import { checkAppliedByPosition, describePosition, formatPosition } from "../model/positions";
 
 type Now = MysqlSnapshot;
 type Member = MemberConditionParams;

@@ -3,7 +3,7 @@ import { toWarnings } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan } from "../../api/plan-parts";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { type MysqlSnapshot, type RunningServer, listRunningServers } from "../snapshot";
-import { describeBackupLock, formatSessions, listBackupSessions, listBlockingSessions } from "../locks";
+import { describeBackupLock, formatSessions, listBackupSessions, listBlockingSessions } from "../model/locks";
 import { buildSqlStep, declareIrreversible } from "./steps";
 import { conditions } from "./conditions";
 import { disconnectClientsStatement } from "./sql";

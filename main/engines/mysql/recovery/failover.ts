@@ -15,9 +15,9 @@ import {
   type MysqlSnapshot,
   type RunningServer,
 } from "../snapshot";
-import { assessLoss, assessStoppedReceiver } from "../safety/loss";
-import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
-import { isNotListening } from "../safety/outage";
+import { assessLoss, assessStoppedReceiver } from "./safety/loss";
+import { isDisabledByReplication, joinEventNames } from "../reading/catalog";
+import { isNotListening } from "./safety/outage";
 import { canFeed, isAheadOf } from "./candidates";
 import { areThreadsStopped, conditions, isHostUnreachable, listRoleAssumptions, checks } from "./conditions";
 import { buildFinalStopStep, planFailoverFence } from "./fence";

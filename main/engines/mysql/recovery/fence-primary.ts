@@ -20,7 +20,7 @@ import {
 import { conditions, listRoleAssumptions } from "./conditions";
 import { buildFenceStep, buildFinalStopStep, canWriteFence } from "./fence";
 import { hasSource, isFenced, findDataFiles } from "./history";
-import { describeRivalry, rankByStaleness } from "../safety/rivals";
+import { describeRivalry, rankByStaleness } from "./safety/rivals";
 
 /** Ends a split brain by stopping one primary and preventing it from starting again. Its data is not changed. */
 export const fencePrimary = defineMemberAction<MysqlSnapshot, RunningServer>({

@@ -8,10 +8,10 @@ import {
   toGtidPosition,
   uniteGtids,
   type Gtids,
-} from "../gtid";
-import { startsReadOnly } from "../readings/option-files";
-import type { DataFiles } from "../readings/recovery-probes";
-import { acceptsWrites } from "../readings/server-state";
+} from "../model/gtid";
+import { startsReadOnly } from "../reading/option-files";
+import type { DataFiles } from "../reading/recovery-probes";
+import { acceptsWrites } from "../reading/server-state";
 import {
   findChannelSource,
   findSolePrimary,
@@ -25,9 +25,9 @@ import {
   listClusterChannels,
   assignsGtids,
 } from "../snapshot";
-import { listBinlogFilters } from "../safety/filters";
+import { listBinlogFilters } from "./safety/filters";
 import { toEngineMemory, type RememberedPrimary } from "./memory";
-import { listActiveMasters, listReadOnlyPair } from "../pair";
+import { listActiveMasters, listReadOnlyPair } from "../model/pair";
 import { type Leadership, updateLastLeader } from "../../shared/safety/last-leader";
 import type { MemberData } from "../../api/safety";
 import { createMessage } from "../../../../contract/i18n/message";

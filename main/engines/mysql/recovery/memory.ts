@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { EngineMemory } from "../../api/engine";
-import type { SemiSyncSourceSettings } from "../readings/server-state";
-import type { Gtids } from "../gtid";
+import type { SemiSyncSourceSettings } from "../reading/server-state";
+import type { Gtids } from "../model/gtid";
 import { type LastLeader, recallIfLedLast } from "../../shared/safety/last-leader";
 
 /** What a failover needs to know of a primary whose host is off, even if Evenkeel has restarted since it saw it. */

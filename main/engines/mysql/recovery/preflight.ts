@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { EnginePreflightConfig } from "../../shared/plans/preflight";
-import { simulateLostPrimary } from "../readiness";
+import { simulateLostPrimary } from "../model/readiness";
 import { findSolePrimary, listReplicas, type MysqlSnapshot } from "../snapshot";
 
 export const mysqlPreflight: EnginePreflightConfig<MysqlSnapshot> = {

@@ -3,10 +3,10 @@ import { createWarning, toWarnings, type Warning } from "../../../../contract/mo
 import type { Condition, Step } from "../../api/recovery";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { assessHaManagers } from "../../shared/safety/other-managers";
-import { isOptionOn } from "../readings/option-files";
+import { isOptionOn } from "../reading/option-files";
 import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
-import { describeBackupLock } from "../locks";
-import { warnOfUncompared } from "../safety/differences";
+import { describeBackupLock } from "../model/locks";
+import { warnOfUncompared } from "./safety/differences";
 import { listOlderServers, checkUsesGtids, canFeed, listStatementLoggers } from "./candidates";
 import { conditions, findSource, checks } from "./conditions";
 import { joinNames } from "./history";
@@ -23,7 +23,7 @@ import {
   addRoleCheck,
   markIndependent,
 } from "./steps";
-import { usesFilePositions } from "../positions";
+import { usesFilePositions } from "../model/positions";
 import { getPositionOptions } from "./log-start";
 
 /** Lists the replicas that need a new source. One that replicates from another replica keeps it. */

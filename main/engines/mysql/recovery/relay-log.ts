@@ -1,6 +1,6 @@
 // Repairs a channel whose relay log did not open. The server refuses to start or change it until it is reset.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { ReplicationChannel } from "../readings/channels";
+import type { ReplicationChannel } from "../reading/channels";
 import { listClusterChannels, type RunningServer } from "../snapshot";
 import { getHeartbeatOption } from "./logins";
 import { buildChangeSourceStatement, buildReplicaStatement, type SourceOptions } from "./sql";

@@ -12,7 +12,7 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
 } from "../snapshot";
-import { describeBackupLock } from "../locks";
+import { describeBackupLock } from "../model/locks";
 import { checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "./conditions";
 import { formatUnfenceCommand } from "./fence";
 import { findLastPrimary, findSavedReadOnly, hasSource, isFenced } from "./history";

@@ -4,7 +4,7 @@ import type { CommandWithConditions, RecoveryStepCommand, Step } from "../../api
 import { findContainer } from "../../shared/control/container";
 import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { isOptionOn, startsReadOnly, type BootOptions } from "../readings/option-files";
+import { isOptionOn, startsReadOnly, type BootOptions } from "../reading/option-files";
 import { isInContainer } from "../settings";
 import { isRunning, type MysqlServer } from "../snapshot";
 import { conditions } from "./conditions";

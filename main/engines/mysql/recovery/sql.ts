@@ -1,7 +1,7 @@
 import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import type { MysqlStepCall, SecretLookupQuery } from "../../api/recovery";
 import { compareVersionToBound } from "../../shared/versions";
-import type { ServerVariables } from "../readings/server-state";
+import type { ServerVariables } from "../reading/server-state";
 import { buildSqlStepCall } from "../settings";
 import type { MysqlServer } from "../snapshot";
 

@@ -16,8 +16,8 @@ import {
   type MysqlSnapshot,
   listClusterChannels,
 } from "../snapshot";
-import { listReadOnlyPair } from "../pair";
-import { findUnmonitoredSource } from "../safety/outage";
+import { listReadOnlyPair } from "../model/pair";
+import { findUnmonitoredSource } from "./safety/outage";
 import { checks, conditions, findSource, listRoleAssumptions } from "./conditions";
 import { formatUnfenceCommand } from "./fence";
 import {

@@ -5,9 +5,9 @@ import { createStopStartStepBuilders } from "../../shared/process/member-process
 import type { IntendedRole } from "../../api/start-checks";
 import { buildWrongRoleStop } from "../../shared/start/next-start/wrong-role";
 import { createRoleCheck } from "../../shared/start/next-start/checks";
-import type { ReplicationChannel } from "../readings/channels";
+import type { ReplicationChannel } from "../reading/channels";
 import { type MysqlServer, type RunningServer, listClusterChannels } from "../snapshot";
-import { describeBackupLock } from "../locks";
+import { describeBackupLock } from "../model/locks";
 import { getProcessMatcher } from "../settings";
 import { conditions } from "./conditions";
 import { getHeartbeatOption, type ReplicationLogin } from "./logins";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ParseError, ValueUnavailableError } from "../../../remote/probe/probe";
-import { uniteGtids, type Gtids } from "../gtid";
+import { uniteGtids, type Gtids } from "../model/gtid";
 import { loadScript } from "../../../remote/ssh/script";
 
 /** What the logs of a server that does not run say about it. */

@@ -6,9 +6,9 @@ import { isLoopback } from "../../shared/network/loopback";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
-import { findErrantGtids } from "../divergence";
-import { hasReachedGtids } from "../gtid";
-import { listLinksOfServer, measureProvenLagMs } from "../lag";
+import { findErrantGtids } from "../model/divergence";
+import { hasReachedGtids } from "../model/gtid";
+import { listLinksOfServer, measureProvenLagMs } from "../model/lag";
 import {
   findSolePrimary,
   isRunning,
@@ -17,8 +17,8 @@ import {
   type RunningServer,
   listDirectReplicas,
 } from "../snapshot";
-import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
-import { listRankedServers } from "../safety/facts";
+import { isDisabledByReplication, joinEventNames } from "../reading/catalog";
+import { listRankedServers } from "./safety/facts";
 import { isDelayed } from "./candidates";
 import {
   checkNoWaitingCommits,
@@ -51,10 +51,10 @@ import {
   markIndependent,
   type AttachOptions,
 } from "./steps";
-import { describeBackupLock } from "../locks";
-import { findPositionedChannel, usesFilePositions } from "../positions";
+import { describeBackupLock } from "../model/locks";
+import { findPositionedChannel, usesFilePositions } from "../model/positions";
 import { buildNewLogStep, getPositionOptions } from "./log-start";
-import { nameLongSessions } from "../safety/work-in-flight";
+import { nameLongSessions } from "./safety/work-in-flight";
 import { warnOfFailedCheck } from "../../shared/safety/failed-check";
 
 /** Clients cannot write while the target catches up. */

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import type { DataIo, DataPlan, DataUnit } from "../../shared/verify/api";
 import { createSkippedUnit, readCopies, requireLeader } from "../../shared/verify/units";
-import { getMembership, isClusterWriter } from "../groups";
-import { listReplicationFilters } from "../safety/filters";
+import { getMembership, isClusterWriter } from "../model/groups";
+import { listReplicationFilters } from "../recovery/safety/filters";
 import {
   isDownstreamOf,
   isRunning,
@@ -18,7 +18,7 @@ import {
 import { createMysqlFence } from "./positions";
 import { createSessions, type Sessions } from "./session";
 import { createChunkOpener, type Table } from "./table-chunks";
-import { otherDatabasesSql } from "../readings/catalog";
+import { otherDatabasesSql } from "../reading/catalog";
 
 /** A MariaDB sequence reads as a table of one row, which no row lock protects. */
 const tablesStatement = `SELECT TABLE_SCHEMA, TABLE_NAME, IF(TABLE_TYPE = 'SEQUENCE', TABLE_TYPE, ENGINE) AS ENGINE, TABLE_ROWS, DATA_LENGTH FROM information_schema.TABLES

@@ -13,7 +13,7 @@ import {
 } from "../../shared/settings/api";
 import { describeRejection } from "../../shared/settings/check-value";
 import { replaceLinesProgram } from "../../shared/settings/replace-lines";
-import { createBootOptionsProbe, getPersistedOptionsFile, type BootOptions } from "../readings/option-files";
+import { createBootOptionsProbe, getPersistedOptionsFile, type BootOptions } from "../reading/option-files";
 import { findHostPath } from "../recovery/host-files";
 import { buildSqlEffect } from "../recovery/sql";
 import { buildMysqlLogin, buildSqlStepCall, type MysqlSettings } from "../settings";

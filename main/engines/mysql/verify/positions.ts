@@ -3,7 +3,7 @@ import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import { parseSqlRows } from "../../../remote/probe/parse/rows";
 import { CopyError, LeaderChangedError, type ReplicationFence } from "../../shared/verify/api";
 import { getMember } from "../../shared/verify/units";
-import { channelStatements, compareBinlogPositions, parseChannels } from "../readings/channels";
+import { channelStatements, compareBinlogPositions, parseChannels } from "../reading/channels";
 import { findChannelSource, type RunningServer } from "../snapshot";
 import type { Sessions } from "./session";
 

@@ -9,9 +9,9 @@ import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { extractMetric, notApplicable } from "../../shared/views/metric-values";
-import { findErrantGtids, findGtidsLostByPrimary } from "../divergence";
-import { getGaleraStatus, getMembership, listClusteredServers, type Membership } from "../groups";
-import { abbreviateGtids, uniteGtids } from "../gtid";
+import { findErrantGtids, findGtidsLostByPrimary } from "../model/divergence";
+import { getGaleraStatus, getMembership, listClusteredServers, type Membership } from "../model/groups";
+import { abbreviateGtids, uniteGtids } from "../model/gtid";
 import {
   listLinks,
   listLinksOfServer,
@@ -19,9 +19,9 @@ import {
   measureLagMs,
   measureLagTransactions,
   type ReplicationLink,
-} from "../lag";
-import { startsReadOnly } from "../readings/option-files";
-import { acceptsWrites } from "../readings/server-state";
+} from "../model/lag";
+import { startsReadOnly } from "../reading/option-files";
+import { acceptsWrites } from "../reading/server-state";
 import {
   assignsGtids,
   findSolePrimary,
@@ -37,7 +37,7 @@ import {
 } from "../snapshot";
 import { joinNames } from "../recovery/history";
 import { getRoleMetric } from "./members";
-import { listActiveMasters } from "../pair";
+import { listActiveMasters } from "../model/pair";
 
 export function checkMysqlConsistency(snapshot: MysqlSnapshot): ClusterConsistencyReport {
   const isClustered = snapshot.clustering !== null;

@@ -3,7 +3,7 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { EngineMember } from "../../api/member";
 import { listFigures } from "../../shared/views/metric-table";
 import { extractMetric } from "../../shared/views/metric-values";
-import { getMembership, isClusterWriter } from "../groups";
+import { getMembership, isClusterWriter } from "../model/groups";
 import { type MysqlServer, type MysqlSnapshot } from "../snapshot";
 import { buildRoleMetric } from "../../shared/views/role-metric";
 import { getMembershipReading, mysqlMetrics } from "./metrics";

@@ -4,9 +4,9 @@ import type { Reading } from "../../../remote/probe/probe";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import { createSource, type MetricReader, type MetricTable } from "../../shared/views/metric-table";
 import { extractMetric, notApplicable, type Selected } from "../../shared/views/metric-values";
-import { countClientTransactions, getTally } from "../canary/tally";
-import { getGaleraStatus, getMembership } from "../groups";
-import { countMissingTransactions } from "../gtid";
+import { countClientTransactions, getTally } from "../clients/canary/tally";
+import { getGaleraStatus, getMembership } from "../model/groups";
+import { countMissingTransactions } from "../model/gtid";
 import {
   findGreatestLag,
   listLinksOfServer,
@@ -14,10 +14,10 @@ import {
   measureLagMs,
   measureLagTransactions,
   type ReplicationLink,
-} from "../lag";
-import type { ServerStatus } from "../readings/activity";
+} from "../model/lag";
+import type { ServerStatus } from "../reading/activity";
 import { assignsGtids, type MysqlServer, type MysqlSnapshot } from "../snapshot";
-import { getProductName } from "../versions";
+import { getProductName } from "../reading/versions";
 import { hasPair, selectPairInbound, selectPairSide } from "./pair";
 
 export const keyMetrics = ["figure.requests", "figure.lagTime", "figure.queue", "figure.connections", "figure.commits"];

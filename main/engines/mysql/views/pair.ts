@@ -1,7 +1,7 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import { notApplicable, type Selected } from "../../shared/views/metric-values";
-import { listLinksOfServer, measureProvenLagMs, silenceLimitMs, type ReplicationLink } from "../lag";
-import { listActiveMasters } from "../pair";
+import { listLinksOfServer, measureProvenLagMs, silenceLimitMs, type ReplicationLink } from "../model/lag";
+import { listActiveMasters } from "../model/pair";
 import { isRunning, type MysqlServer, type MysqlSnapshot } from "../snapshot";
 
 export function hasPair(_: MysqlServer, { clustering, servers }: MysqlSnapshot): boolean {

@@ -1,7 +1,7 @@
 import type { HttpCall, HttpLogin, PostgresLogin, TlsOptions } from "../../../remote/probe/probe";
 import type { SettingFields, MemberConfig } from "../../api/member";
 import { findContainer, mapPathToHost } from "../../shared/control/container";
-import { buildContainerSocketTarget, buildSocketTarget } from "../server/socket";
+import { buildContainerSocketTarget, buildSocketTarget } from "../server/reading/socket";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { getTlsOptions, tlsSettings } from "../../shared/network/tls";
 

@@ -3,27 +3,33 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
 import type { MemberProbeResults } from "../../api/member";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../../shared/process/member-process";
-import { countStalledWrites } from "../server/stalls";
-import { countHungCommits } from "./hung-commits";
-import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../server/blocks";
-import type { ArchivingStatus, PreparedTransaction, UnarchivedFile } from "../server/probes";
-import type { StaleLogin } from "../server/replication-login";
-import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../server/slots";
+import { countStalledWrites } from "../server/model/stalls";
+import { countHungCommits } from "./model/hung-commits";
+import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../server/reading/blocks";
+import type { ArchivingStatus, PreparedTransaction, UnarchivedFile } from "../server/reading/probes";
+import type { StaleLogin } from "../server/reading/replication-login";
+import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../server/model/slots";
 import { isCrashLooping, type ProcessRunningState } from "../../shared/process/process-liveness";
 import { findMajorityValue, findMostReportedValue } from "../../shared/majority";
-import type { ClusterSettings, PatroniClusterView, DcsMemberEntry, MemberStatus, LeaderChangeRecord } from "./parsers";
-import type { PatroniProbes, DcsHealth } from "./probes";
-import type { PostmasterState, ServerState } from "./server";
+import type {
+  ClusterSettings,
+  PatroniClusterView,
+  DcsMemberEntry,
+  MemberStatus,
+  LeaderChangeRecord,
+} from "./reading/parsers";
+import type { PatroniProbes, DcsHealth } from "./reading/probes";
+import type { PostmasterState, ServerState } from "./reading/server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
-import type { DataFiles } from "../server/data-files";
-import type { HbaRule } from "../server/hba-rules";
-import type { LockQueue } from "../server/lock-queues";
-import type { ServerParameters } from "../server/parameters";
-import { type ServerSetup, buildServerSetup } from "../server/successor";
-import { measureTransactionRate } from "../server/transaction-rate";
+import type { DataFiles } from "../server/reading/data-files";
+import type { HbaRule } from "../server/reading/hba-rules";
+import type { LockQueue } from "../server/reading/lock-queues";
+import type { ServerParameters } from "../server/reading/parameters";
+import { type ServerSetup, buildServerSetup } from "../server/model/successor";
+import { measureTransactionRate } from "../server/reading/transaction-rate";
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { ActivityReadings } from "../server/activity/record";
-import { hasReplayStalled, measureOverdueReplayMs } from "../server/replay-lag";
+import { hasReplayStalled, measureOverdueReplayMs } from "../server/model/replay-lag";
 
 /**
  * The state of a Patroni member. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts writes

@@ -1,7 +1,7 @@
 import type { SettingFields, MemberConfig } from "../../api/member";
 import type { PostgresLogin } from "../../../remote/probe/probe";
 import { findContainer, mapPathToHost } from "../../shared/control/container";
-import { buildContainerSocketTarget, buildSocketTarget } from "../server/socket";
+import { buildContainerSocketTarget, buildSocketTarget } from "../server/reading/socket";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { getTlsOptions, tlsSettings } from "../../shared/network/tls";
 

@@ -8,13 +8,13 @@ import {
   getPreviousPollTime,
   buildRedisServerSnapshot,
   type RedisServer,
-} from "../server/server";
+} from "../server/model/server";
 import {
   defaultReplicaValidityFactor,
   type ClusterSettings,
   type ClusterState,
   type RedisClusterProbes,
-} from "./probes";
+} from "./reading/probes";
 import type { RedisClusterMemberConfig, redisClusterSettings } from "./settings";
 import {
   allHashSlotRanges,
@@ -22,7 +22,7 @@ import {
   subtractSlotRanges,
   type ClusterNodesEntry,
   type SlotRange,
-} from "./topology";
+} from "./model/topology";
 
 export interface ClusterNode extends RedisServer {
   readonly memberConfig: RedisClusterMemberConfig;

@@ -1,7 +1,7 @@
 import { declareTraits, type TraitDeclarations } from "../../api/traits";
 import { collectMetricTraits } from "../../shared/views/metric-table";
 import { redisServerTraits } from "../server/traits";
-import { clusterNodeMetrics } from "./metrics";
+import { clusterNodeMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   copies: ["redis-cluster/table.shards", "redis-cluster/table.openSlots"],

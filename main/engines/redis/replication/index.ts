@@ -1,20 +1,20 @@
 import { createConditionEvaluator } from "../../api/recovery";
 import { defineEngine } from "../../api/engine";
-import { readRedisLoad } from "../server/load";
+import { readRedisLoad } from "../server/activity/load";
 import { mergeWithSharedMessages } from "../../shared/messages";
 import { redisServerMessages } from "../server/messages";
 import { addressCheckMessages, withAddressCheck } from "../../shared/advertised-addresses/with-address-check";
-import { createReplicaAddressCheck } from "../server/own-addresses";
-import { createRedisVersionPolicy } from "../server/version";
+import { createReplicaAddressCheck } from "../server/clients/own-addresses";
+import { createRedisVersionPolicy } from "../server/reading/versions";
 import { clientRoutingMessages, withClientRouting } from "../../shared/client-routing/with-client-routing";
-import { findings } from "./findings";
-import { totals } from "./totals";
+import { findings } from "./health/findings";
+import { totals } from "./health/totals";
 import { replicationDiscovery } from "./discovery";
-import { redisLogSourcesAndPatterns } from "./logs";
-import { assessReplicationLoadBalance } from "./balance";
-import { assessReplicationConsistency } from "./consistency";
-import { listRedisReplicationMembers } from "./members";
-import { createRedisReplicationProbes } from "./probes";
+import { redisLogSourcesAndPatterns } from "./health/logs";
+import { assessReplicationLoadBalance } from "./views/balance";
+import { assessReplicationConsistency } from "./views/consistency";
+import { listRedisReplicationMembers } from "./views/members";
+import { createRedisReplicationProbes } from "./reading/probes";
 import { judges } from "./recovery/conditions";
 import { replicationFailoverAction } from "./recovery/failover";
 import { replicationComparison } from "./verify";
@@ -32,25 +32,25 @@ import {
   listReplicationLinks,
   type ReplicationSnapshot,
 } from "./snapshot";
-import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
-import { redisClientRoutingAdapter } from "./client-routing";
-import { redisReplicationPreflightChecks } from "./preflight";
+import { assessReplicationFaultTolerance, predictFailureImpact } from "./model/tolerance";
+import { redisClientRoutingAdapter } from "./clients/routing";
+import { redisReplicationPreflightChecks } from "./recovery/preflight";
 import { replicationRollingRestartAction } from "./recovery/rolling-restart";
-import { replicationSafety } from "./safety";
+import { replicationSafety } from "./recovery/safety";
 import { startServerAction } from "./recovery/start";
-import { listRedisPositions, listRedisReplicaPositions } from "../server/data-positions";
+import { listRedisPositions, listRedisReplicaPositions } from "../server/model/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { rememberMaster } from "./leadership";
-import { replicationDiagnostics } from "./diagnostics";
+import { rememberMaster } from "./model/leadership";
+import { replicationDiagnostics } from "./health/diagnostics";
 import { traits } from "./traits";
-import { inspectReplicationReboot } from "./reboot";
+import { inspectReplicationReboot } from "./model/reboot";
 import { describeRedisActivity } from "../server/activity/record";
 import { redisSessions } from "../server/activity/live-sessions";
 import { createStopScriptAction } from "../server/activity/stop-script";
-import { replicationCanary } from "./canary";
-import { describeRedisCli } from "../server/client-program";
-import { keyMetrics } from "../server/metrics";
+import { replicationCanary } from "./clients/canary";
+import { describeRedisCli } from "../server/clients/program";
+import { keyMetrics } from "../server/views/metrics";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",

@@ -4,9 +4,9 @@ import { isTimeoutMessage, type Reading } from "../../../remote/probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../../api/member";
 import { memoizeByObject } from "../../shared/memoize";
 import { isLoopback } from "../../shared/network/loopback";
-import { formatAddress, parseAddress, type Address } from "../server/address";
-import type { RedisConfigFile } from "../server/config-file";
-import { getLagBytesMetric } from "../server/metrics";
+import { formatAddress, parseAddress, type Address } from "../server/model/address";
+import type { RedisConfigFile } from "../server/reading/config-file";
+import { getLagBytesMetric } from "../server/views/metrics";
 import {
   hasMasterContactSince,
   getPreviousPollTime,
@@ -15,10 +15,10 @@ import {
   type RedisServer,
   type ReplicaState,
   getReplicaState,
-} from "../server/server";
+} from "../server/model/server";
 import { findContainer } from "../../shared/control/container";
 import { getRedisServiceControl, getRedisListenPort } from "../server/settings";
-import type { ReplicationProbes } from "./probes";
+import type { ReplicationProbes } from "./reading/probes";
 import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 import { type LastLeader, recallIfLedLast } from "../../shared/safety/last-leader";
 

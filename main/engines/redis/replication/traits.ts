@@ -1,7 +1,7 @@
 import { declareTraits, type TraitDeclarations } from "../../api/traits";
 import { collectMetricTraits } from "../../shared/views/metric-table";
 import { redisServerTraits } from "../server/traits";
-import { replicationMetrics } from "./metrics";
+import { replicationMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   "full-copies": ["redis-replication/title"],

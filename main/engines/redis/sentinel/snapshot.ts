@@ -9,11 +9,11 @@ import {
   getReplicationInfo,
   buildRedisServerSnapshot,
   type RedisServer,
-} from "../server/server";
-import type { RedisSentinelProbes } from "./probes";
+} from "../server/model/server";
+import type { RedisSentinelProbes } from "./reading/probes";
 import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
-import type { CkquorumResult, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
-import type { SentinelConfig } from "./sentinel-config";
+import type { CkquorumResult, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./reading/parsers";
+import type { SentinelConfig } from "./reading/sentinel-config";
 
 interface Member extends RedisServer {
   readonly memberConfig: SentinelMemberConfig;

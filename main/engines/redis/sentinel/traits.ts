@@ -1,7 +1,7 @@
 import { declareTraits, type TraitDeclarations } from "../../api/traits";
 import { collectMetricTraits } from "../../shared/views/metric-table";
 import { redisServerTraits } from "../server/traits";
-import { dataServerMetrics, sentinelMetrics } from "./metrics";
+import { dataServerMetrics, sentinelMetrics } from "./views/metrics";
 
 const own: TraitDeclarations = {
   "full-copies": ["redis-sentinel/title"],

@@ -25,7 +25,7 @@ import {
   parseSparkConfiguration,
   printOptionsFunctions,
   readRecoveryStore,
-} from "../readings/configuration";
+} from "../reading/configuration";
 import {
   type MasterStatus,
   type WorkerStatus,
@@ -34,7 +34,7 @@ import {
   parseMasterStatus,
   parseWorkerPage,
   withholdWorkerState,
-} from "../readings/daemons";
+} from "../reading/daemons";
 import { type SparkDaemonKind, serviceNames, sparkMainClasses } from "../settings";
 import { detectSparkServiceControl } from "./launch";
 

@@ -2,10 +2,10 @@ import type { HostSshClient } from "../../../remote/ssh/access";
 import type { DiscoveryContext, EngineDiscovery, HostDiscoveryResult } from "../../api/discovery";
 import { mergeDiscoveryResults } from "../../shared/merge-discovery-results";
 import { findYarnApplications } from "../../shared/yarn-applications/discovery";
-import { sparkApplicationsPath } from "../readings/applications";
+import { sparkApplicationsPath } from "../reading/applications";
 import { sparkMainClasses } from "../settings";
 import { discoverDaemon } from "./daemon";
-import { sparkPrograms } from "../programs";
+import { sparkPrograms } from "./programs";
 
 export const sparkDiscovery: EngineDiscovery = {
   processNames: ["java"],

@@ -2,7 +2,7 @@ import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { EvidenceId } from "../../../../contract/model/metric";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem, FindingRule, SuspectedProblem } from "../../api/rules";
-import { type Application, formatLabels, startupMs } from "../application-state";
+import { type Application, formatLabels, startupMs } from "../model/application-state";
 import {
   stateDetail,
   checkExecutorStart,
@@ -10,10 +10,10 @@ import {
   quoteDriver,
   checkLostExecutor,
   checkRunningExecutor,
-} from "../diagnostics/applications";
-import { recentMs } from "../probes";
-import type { StageSkew } from "../readings/applications";
-import type { Executor, Stage } from "../readings/driver";
+} from "./diagnostics/applications";
+import { recentMs } from "../reading/probes";
+import type { StageSkew } from "../reading/applications";
+import type { Executor, Stage } from "../reading/driver";
 import type { RegisteredWorker, SparkSnapshot } from "../snapshot";
 
 type Facts = DetectedProblem["facts"];

@@ -2,9 +2,9 @@
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { FindingGroup } from "../../api/findings";
 import { joinMemberNames } from "../../shared/daemons/masters";
-import { startupMs } from "../application-state";
-import { checkLeaderAddress, checkWorkersRun, workerChecks } from "../diagnostics";
-import { getValue } from "../probes";
+import { startupMs } from "../model/application-state";
+import { checkLeaderAddress, checkWorkersRun, workerChecks } from "./diagnostics";
+import { getValue } from "../reading/probes";
 import { findRegistration, isDown, getUptimeMs, listUnknownMasters, type SparkSnapshot } from "../snapshot";
 import { each } from "./common";
 

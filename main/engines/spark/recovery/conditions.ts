@@ -3,8 +3,8 @@ import { checkOnlyActive, listActiveMasters } from "../../shared/daemons/masters
 import { type MemberConditionParams, defineRecoveryConditions } from "../../shared/plans/conditions";
 import { createProcessStateConditionChecks, createStopStartStepBuilders } from "../../shared/process/member-process";
 import { listSuccessors } from "../../shared/safety/takeover";
-import { getValue } from "../probes";
-import { getMasterGroup } from "../safety";
+import { getValue } from "../reading/probes";
+import { getMasterGroup } from "./safety";
 import { type SparkSnapshot, findMember, findRegistration, listDriversOn } from "../snapshot";
 
 /** The property names are stored in journals, so never rename one. */

@@ -3,7 +3,7 @@ import { createWarning } from "../../../../contract/model/warning";
 import { checkMastersRead } from "../../shared/daemons/masters";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { compareVersionToBound } from "../../shared/versions";
-import { formatLabels } from "../application-state";
+import { formatLabels } from "../model/application-state";
 import { buildWebLogin } from "../settings";
 import { type RegisteredWorker, type SparkMember, type SparkSnapshot, listDriversOn } from "../snapshot";
 import { checks, conditions } from "./conditions";

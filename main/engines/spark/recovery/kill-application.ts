@@ -5,7 +5,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { RecoveryAction, RecoveryStepCommand } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { applicationsPath } from "../../shared/yarn-applications/applications";
-import type { Application } from "../application-state";
+import type { Application } from "../model/application-state";
 import { buildWebLogin } from "../settings";
 import type { SparkMember, SparkSnapshot } from "../snapshot";
 import { conditions } from "./conditions";

@@ -13,10 +13,10 @@ import {
 } from "../../shared/plans/rolling-restart";
 import { buildRolesUnchangedConditions, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { listSuccessors, mayMissSuccessor } from "../../shared/safety/takeover";
-import { formatLabels } from "../application-state";
-import { getValue } from "../probes";
-import { readRecoveryStore } from "../readings/configuration";
-import { describeApplicationLoss, getMasterGroup } from "../safety";
+import { formatLabels } from "../model/application-state";
+import { getValue } from "../reading/probes";
+import { readRecoveryStore } from "../reading/configuration";
+import { describeApplicationLoss, getMasterGroup } from "./safety";
 import { buildProcessMatcher } from "../settings";
 import {
   type SparkMember,

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
 import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
-import { listElectionConflicts, sparkSafetyFacts } from "../safety";
+import { listElectionConflicts, sparkSafetyFacts } from "./safety";
 import type { SparkMember, SparkSnapshot } from "../snapshot";
 import { conditions, daemonSteps } from "./conditions";
 import { buildStartStep } from "./restart";

@@ -3,7 +3,7 @@ import type { ClusterLoadDistribution } from "../../../../contract/model/balance
 import type { MetricUnit } from "../../../../contract/model/metric";
 import { createMetricWithValue, createMissingMetric } from "../../shared/views/metric-values";
 import { computeDistributionAcrossMembers } from "../../shared/views/shares";
-import type { Task } from "../readings/driver";
+import type { Task } from "../reading/driver";
 import type { SparkSnapshot } from "../snapshot";
 
 /** Uneven workers are never flagged, because Spark does not move executors and already spreads new ones. */

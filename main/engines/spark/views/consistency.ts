@@ -6,8 +6,8 @@ import { findMountOfPath } from "../../shared/storage/mounts";
 import { buildDetailTable } from "../../shared/views/detail-table";
 import { checkMembersAgreeOnValue } from "../../shared/views/member-agreement";
 import { createMetricWithValue, createMissingMetric, extractMetric } from "../../shared/views/metric-values";
-import { getValue } from "../probes";
-import { formatStore } from "../readings/configuration";
+import { getValue } from "../reading/probes";
+import { formatStore } from "../reading/configuration";
 import { type SparkMember, type SparkSnapshot, findMasterAt, findRegistration } from "../snapshot";
 import { formatExecutor } from "./balance";
 

@@ -4,7 +4,7 @@ import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { selectLeaders } from "../../shared/investigate/causes";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkWaitingApplication } from "../diagnostics/applications";
+import { checkWaitingApplication } from "./diagnostics/applications";
 import { listActiveResourceManagers, findActiveResourceManager, type YarnSnapshot } from "../snapshot";
 import { clusterSubject, createClusterRule } from "./common";
 

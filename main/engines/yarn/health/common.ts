@@ -1,7 +1,7 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import type { FindingRule, DetectedProblem } from "../../api/rules";
 import { declareDaemonFindings } from "../../shared/daemons/health";
-import type { ResourceManagerStatus } from "../resource-manager";
+import type { ResourceManagerStatus } from "../reading/resource-manager";
 import { yarnDaemonDisplayNames } from "../settings";
 import {
   type YarnSnapshot,

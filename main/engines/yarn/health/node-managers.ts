@@ -6,8 +6,8 @@ import { hadoopFindings } from "../../shared/hadoop/findings";
 import { detectUnregisteredWorkers } from "../../shared/hadoop/registration";
 import { checkHostReachable } from "../../shared/investigate/check-host";
 import { isLoopback } from "../../shared/network/loopback";
-import { checkRegistration, checkHealthReport } from "../diagnostics/node-managers";
-import type { NodeManagerReport } from "../resource-manager";
+import { checkRegistration, checkHealthReport } from "./diagnostics/node-managers";
+import type { NodeManagerReport } from "../reading/resource-manager";
 import {
   type YarnSnapshot,
   findActiveResourceManager,

@@ -2,7 +2,7 @@
 import type { FindingGroup } from "../../api/findings";
 import { detectNoActiveMaster, createTwoActiveRule } from "../../shared/daemons/masters";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkElectionLogs, selectResourceManagers } from "../diagnostics";
+import { checkElectionLogs, selectResourceManagers } from "./diagnostics";
 import {
   listUnmonitoredResourceManagers,
   listActiveResourceManagers,

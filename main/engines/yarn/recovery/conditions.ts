@@ -18,7 +18,7 @@ import {
   findResourceManager,
   type YarnSnapshot,
 } from "../snapshot";
-import { listReadyStandbys } from "../safety/candidates";
+import { listReadyStandbys } from "./safety/candidates";
 
 /**
  * Reads a ResourceManager's exclude file entries, split into those for the NodeManager host `name` and those for all

@@ -12,7 +12,7 @@ import {
   createStopStartStepBuilders,
 } from "../../shared/process/member-process";
 import { compareVersionToBound } from "../../shared/versions";
-import type { NodeManagerReport } from "../resource-manager";
+import type { NodeManagerReport } from "../reading/resource-manager";
 import { buildYarnRpcLogin, yarnDaemonDisplayNames } from "../settings";
 import {
   findActiveResourceManager,

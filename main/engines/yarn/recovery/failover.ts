@@ -16,8 +16,8 @@ import { isApplicationRecoveryEnabled } from "./restart";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { areAllFilesRead } from "../../shared/hadoop/start-files/probes";
 import { assessElection } from "../../shared/safety/takeover";
-import { getResourceManagerGroup } from "../safety/candidates";
-import { yarnFileChecks } from "../safety/start-files";
+import { getResourceManagerGroup } from "./safety/candidates";
+import { yarnFileChecks } from "./safety/start-files";
 import { defineMemberAction } from "../../shared/plans/member-action";
 
 const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });

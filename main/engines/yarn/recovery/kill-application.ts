@@ -4,7 +4,7 @@ import type { PlannedSteps, RecoveryAction, RecoveryStepCommand } from "../../ap
 import { buildHadoopCliOperation } from "../../shared/hadoop/command-line";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { applicationsPath, parseHasApplicationEnded } from "../../shared/yarn-applications/applications";
-import type { ListedApplication } from "../resource-manager";
+import type { ListedApplication } from "../reading/resource-manager";
 import { buildYarnHttpLogin, type YarnMemberConfig } from "../settings";
 import { findActiveResourceManager, listApplications, type YarnSnapshot } from "../snapshot";
 import { conditions, explainUnlistedApplications } from "./conditions";

@@ -14,7 +14,7 @@ import { createKillStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { checks, conditions } from "./conditions";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
-import { listReadyStandbys, listReloadFaults } from "../safety/candidates";
+import { listReadyStandbys, listReloadFaults } from "./safety/candidates";
 import { createRestartAction } from "../../shared/plans/restart-action";
 
 /**

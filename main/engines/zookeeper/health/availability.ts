@@ -5,8 +5,8 @@ import { checkLinks } from "../../shared/investigate/check-link";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
-import { joinLogCheck, selectWaiting, cutOffChecks } from "../diagnostics";
-import { listElectionLinks } from "../diagnostics/links";
+import { joinLogCheck, selectWaiting, cutOffChecks } from "./diagnostics";
+import { listElectionLinks } from "./diagnostics/links";
 import {
   getCurrentEpoch,
   getConfiguredServerList,

@@ -3,8 +3,8 @@ import { createDisagreementRule } from "../../shared/health/member-rule";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkDirectories } from "../../shared/investigate/check-paths";
-import { slownessChecks } from "../diagnostics";
-import { listElectionLinks, listLinksOfCutOffServer } from "../diagnostics/links";
+import { slownessChecks } from "./diagnostics";
+import { listElectionLinks, listLinksOfCutOffServer } from "./diagnostics/links";
 import {
   maxInSyncZxidLag,
   findLeader,

@@ -2,11 +2,11 @@ import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { sumOver } from "../../shared/load/increases";
-import { measureClientWork } from "../activity";
-import { slownessChecks, writesStalledChecks, connectionsRejectedChecks } from "../diagnostics";
+import { measureClientWork } from "../activity/record";
+import { slownessChecks, writesStalledChecks, connectionsRejectedChecks } from "./diagnostics";
 import type { ZookeeperServer, EnsembleSnapshot } from "../snapshot";
 import { type Rule, createServerRule, createMetricReader, hasState } from "./common";
-import { quotaErrorSuffix } from "../probes";
+import { quotaErrorSuffix } from "../reading/probes";
 
 const mebibyte = 1 << 20;
 const latencyWatchMs = 10;

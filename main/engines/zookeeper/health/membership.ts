@@ -9,9 +9,9 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { peerAddressOutdatedFindings } from "../own-addresses";
+import { peerAddressOutdatedFindings } from "../clients/own-addresses";
 import { hasServerId, unknownServerId } from "../settings";
-import { formatServerListsForComparison, formatServerList } from "../server-lines";
+import { formatServerListsForComparison, formatServerList } from "../reading/server-lines";
 import { clusterSubject, joinMemberNames, createServerRule, hasState, toSubject } from "./common";
 
 export const membershipFindings = {

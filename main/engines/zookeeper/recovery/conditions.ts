@@ -17,13 +17,13 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { isDataClosed } from "../probes";
+import { isDataClosed } from "../reading/probes";
 import {
   formatServerListsForComparison,
   isServerListOutdated,
   formatServerList,
   type EnsembleMembership,
-} from "../server-lines";
+} from "../reading/server-lines";
 
 const quorumChecks = createQuorumChecks("zookeeper", zookeeperQuorumAdapter);
 

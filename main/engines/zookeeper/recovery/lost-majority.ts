@@ -11,9 +11,9 @@ import { buildFileStep } from "../../shared/start/cold-start/steps";
 import { checkFilesUnmanaged } from "../../shared/control/configuration-manager";
 import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
 import { getFileOwner, locateOnHost } from "../../shared/start/server-files/read";
-import { readDataDirectories, readSettings } from "../safety/configuration";
-import { readServerHistory } from "../safety/history";
-import { findVotingServers } from "../safety/start";
+import { readDataDirectories, readSettings } from "./safety/configuration";
+import { readServerHistory } from "./safety/history";
+import { findVotingServers } from "./safety/start";
 import {
   getConfiguredServerList,
   hasHierarchicalQuorum,

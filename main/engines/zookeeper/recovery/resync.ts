@@ -9,8 +9,8 @@ import {
 } from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { listRefillLinkBlockers } from "../../shared/plans/refill-link";
-import { findPeerLink } from "../diagnostics/links";
-import { isDataClosed } from "../probes";
+import { findPeerLink } from "../health/diagnostics/links";
+import { isDataClosed } from "../reading/probes";
 import { findLeader, listLeaders, type EnsembleSnapshot, type ZookeeperServer } from "../snapshot";
 import { checks, conditions, listEnsembleMembershipConflicts, listOutdatedConfigWarnings } from "./conditions";
 import { buildDataBackupStep, buildRejoinStep, getBackupDirectoryName, zookeeperServerStepBuilders } from "./steps";

@@ -7,7 +7,7 @@ import type { PlanLookup } from "../../api/recovery";
 import { getStartArguments } from "../../shared/control/launch-commands";
 import { getUnderlyingProcessControl, parseServiceControl } from "../../shared/control/service-control";
 import { getFileOwner, readOnHost } from "../../shared/start/server-files/read";
-import { readSettings } from "../safety/configuration";
+import { readSettings } from "./safety/configuration";
 import type { ZookeeperServer } from "../snapshot";
 
 const listJarsScript = loadScript(new URL("./list-jars.sh", import.meta.url));

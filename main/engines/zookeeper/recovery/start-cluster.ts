@@ -1,8 +1,8 @@
 import type { LogPosition } from "../../api/safety";
 import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
-import { zookeeperSafety } from "../safety";
-import { readServerHistory } from "../safety/history";
-import { findVotingServers } from "../safety/start";
+import { zookeeperSafety } from "./safety";
+import { readServerHistory } from "./safety/history";
+import { findVotingServers } from "./safety/start";
 import { findLeader, type EnsembleSnapshot, type ZookeeperServer } from "../snapshot";
 import { conditions, listConfigChangeWarnings, listEnsembleMembershipConflicts } from "./conditions";
 import { buildRejoinStep, zookeeperServerStepBuilders } from "./steps";

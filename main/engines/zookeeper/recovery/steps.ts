@@ -6,7 +6,7 @@ import { parseServiceControl } from "../../shared/control/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildWrongRoleStop } from "../../shared/start/next-start/wrong-role";
-import { buildProcessMatcher } from "../probes";
+import { buildProcessMatcher } from "../reading/probes";
 
 export const zookeeperServerStepBuilders = createStopStartStepBuilders("zookeeper", conditions);
 

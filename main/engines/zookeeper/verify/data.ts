@@ -11,8 +11,8 @@ import {
   type ItemHashes,
 } from "../../shared/verify/api";
 import { getMember, readCopies, requireLeader } from "../../shared/verify/units";
-import { canaryPath } from "../canary/requests";
-import { parseSrvrCommandOutput } from "../probes";
+import { canaryPath } from "../clients/canary/requests";
+import { parseSrvrCommandOutput } from "../reading/probes";
 import { buildAdminServerLogin, buildFourLetterCommand } from "../settings";
 import { findLeader, type EnsembleSnapshot, type ZookeeperServer } from "../snapshot";
 

@@ -5,7 +5,7 @@ import type { EngineComparison, SendQuery, SettingValues } from "../../shared/ve
 import { formatProperty } from "../../shared/verify/hadoop-settings";
 import { correctInFile, formatPropertyLine } from "../../shared/verify/instructions";
 import { filterSettings, parsePropertyLines, locateFile, readSettingLines } from "../../shared/verify/setting-values";
-import { hbaseSiteFilter, parseHbaseSite, propertyPrefix } from "../hbase-site";
+import { hbaseSiteFilter, parseHbaseSite, propertyPrefix } from "../reading/hbase-site";
 import { buildFourLetterCommand, type ZookeeperMemberConfig } from "../settings";
 import type { EnsembleSnapshot } from "../snapshot";
 import { planZookeeperData } from "./data";

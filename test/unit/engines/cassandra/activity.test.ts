@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { listCassandraActivity } from "../../../../main/engines/cassandra/activity";
+import { listCassandraActivity } from "../../../../main/engines/cassandra/activity/record";
 
 const unread = { kind: "not-there" };
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { chooseReplication } from "../../../../main/engines/cassandra/canary";
-import type { KeyspaceReplication } from "../../../../main/engines/cassandra/ring";
+import { chooseReplication } from "../../../../main/engines/cassandra/clients/canary";
+import type { KeyspaceReplication } from "../../../../main/engines/cassandra/model/ring";
 import type { RingMember } from "../../../../main/engines/cassandra/snapshot";
 
 const ringMembers = ["a", "a", "a", "a", "b", "b"].map((dataCentre) => ({ details: { dataCentre } }) as RingMember);

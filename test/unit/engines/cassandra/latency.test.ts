@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { cassandra } from "../../../../main/engines/cassandra";
-import { createJvmProbe } from "../../../../main/engines/cassandra/readings/jvm";
+import { createJvmProbe } from "../../../../main/engines/cassandra/reading/jvm";
 import { listCassandraMembers } from "../../../../main/engines/cassandra/views/members";
 import { buildCassandraSnapshot } from "../../../../main/engines/cassandra/snapshot";
 import { readResponse, replayCase } from "../../../../tools/record/case";

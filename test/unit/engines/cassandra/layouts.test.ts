@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { parseSystemLocal } from "../../../../main/engines/cassandra/readings/parsers";
-import { isRemovedFromRing } from "../../../../main/engines/cassandra/downtime";
-import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/readings/probes";
+import { parseSystemLocal } from "../../../../main/engines/cassandra/reading/parsers";
+import { isRemovedFromRing } from "../../../../main/engines/cassandra/model/downtime";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/reading/probes";
 import { nodetoolCleanupAction } from "../../../../main/engines/cassandra/recovery/clean-up";
 import { repairKeyspace } from "../../../../main/engines/cassandra/recovery/repair";
 import { replaceNode } from "../../../../main/engines/cassandra/recovery/replace-node";

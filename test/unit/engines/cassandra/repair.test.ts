@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { CassandraRepair } from "../../../../main/engines/cassandra/readings/parsers";
-import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/readings/probes";
+import type { CassandraRepair } from "../../../../main/engines/cassandra/reading/parsers";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/reading/probes";
 import { cassandraEvaluators } from "../../../../main/engines/cassandra/recovery/conditions";
 import { repairKeyspace } from "../../../../main/engines/cassandra/recovery/repair";
 import {
   listRemainingSubranges,
   listSubrangesToRepair,
 } from "../../../../main/engines/cassandra/recovery/repair-round";
-import { findLastCompleteRepairTime } from "../../../../main/engines/cassandra/repair/repair-history";
-import { getLastRepairTime } from "../../../../main/engines/cassandra/repair/repair-status";
+import { findLastCompleteRepairTime } from "../../../../main/engines/cassandra/model/repair/repair-history";
+import { getLastRepairTime } from "../../../../main/engines/cassandra/model/repair/repair-status";
 import { cassandraSettings } from "../../../../main/engines/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engines/cassandra/snapshot";
-import { isTokenSpanWithin, type TokenSpan } from "../../../../main/engines/cassandra/repair/subranges";
+import { isTokenSpanWithin, type TokenSpan } from "../../../../main/engines/cassandra/model/repair/subranges";
 import { createConditionEvaluator } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";

@@ -15,9 +15,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createCleanupHistoryProbe } from "../../../../main/engines/cassandra/cleanups";
-import { createHintFilesProbe } from "../../../../main/engines/cassandra/readings/hint-files";
-import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/readings/probes";
+import { createCleanupHistoryProbe } from "../../../../main/engines/cassandra/reading/cleanups";
+import { createHintFilesProbe } from "../../../../main/engines/cassandra/reading/hint-files";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engines/cassandra/reading/probes";
 import {
   buildPreventNodeStartupStep,
   buildDataDirectoryBackupSteps,
@@ -27,7 +27,7 @@ import { replaceNode } from "../../../../main/engines/cassandra/recovery/replace
 import { restartNode } from "../../../../main/engines/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engines/cassandra/settings";
 import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../../main/engines/cassandra/snapshot";
-import { createStorageProbe, type NodeStorageState } from "../../../../main/engines/cassandra/storage";
+import { createStorageProbe, type NodeStorageState } from "../../../../main/engines/cassandra/reading/storage";
 import type { RecoveryStepCommand } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";

@@ -8,11 +8,11 @@ import {
   computeRingFaultTolerance,
   type KeyspaceReplication,
   type RingNode,
-} from "../../../../main/engines/cassandra/ring";
-import { estimateStreaming, simulateNodeRemoval } from "../../../../main/engines/cassandra/moves";
+} from "../../../../main/engines/cassandra/model/ring";
+import { estimateStreaming, simulateNodeRemoval } from "../../../../main/engines/cassandra/model/moves";
 import type { CassandraSnapshot } from "../../../../main/engines/cassandra/snapshot";
-import { parseNodeStorageState } from "../../../../main/engines/cassandra/storage";
-import { findLastCompleteRepairTime } from "../../../../main/engines/cassandra/repair/repair-history";
+import { parseNodeStorageState } from "../../../../main/engines/cassandra/reading/storage";
+import { findLastCompleteRepairTime } from "../../../../main/engines/cassandra/model/repair/repair-history";
 
 /** Up to seven nodes in up to four racks of two data centres, with up to four tokens each. */
 const rings = fc

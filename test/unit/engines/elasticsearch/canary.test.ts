@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hashRouting } from "../../../../main/engines/elasticsearch/canary/routing";
+import { hashRouting } from "../../../../main/engines/elasticsearch/clients/canary/routing";
 
 it("hashes a document's ID as Elasticsearch routes it", () => {
   const texts = ["hell", "hello", "hello w", "The quick brown fox jumps over the lazy dog"];

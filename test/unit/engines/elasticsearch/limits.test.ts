@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { elasticsearch } from "../../../../main/engines/elasticsearch";
-import { checkUnindexedWrites } from "../../../../main/engines/elasticsearch/diagnostics";
-import { createMappedFieldsProbe } from "../../../../main/engines/elasticsearch/readings/mapped-fields";
+import { checkUnindexedWrites } from "../../../../main/engines/elasticsearch/health/diagnostics";
+import { createMappedFieldsProbe } from "../../../../main/engines/elasticsearch/reading/mapped-fields";
 import { replayCase } from "../../../../tools/record/case";
 import { answerSeries, pollTwice, toHttp } from "../../../support/two-polls";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createBackendHashProbe } from "../../../../main/engines/etcd/backend-hash";
-import { findLastCounter, parseCounter } from "../../../../main/engines/etcd/canary/leases";
+import { createBackendHashProbe } from "../../../../main/engines/etcd/reading/backend-hash";
+import { findLastCounter, parseCounter } from "../../../../main/engines/etcd/clients/canary/leases";
 
 describe("etcd's canary", () => {
   it("reads the counter from the granted TTL", () => {

@@ -3,10 +3,14 @@ import { listRules } from "../../../../main/engines/api/findings";
 import type { Condition } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { assessEtcdConsistency, findHashesAtSameRevision } from "../../../../main/engines/etcd/consistency";
-import type { DataDirectorySpace } from "../../../../main/engines/etcd/directory";
-import { findings as etcdFindings } from "../../../../main/engines/etcd/findings";
-import { createEtcdProbes, type EtcdProbes, type KeyValueStoreHash } from "../../../../main/engines/etcd/probes";
+import { assessEtcdConsistency, findHashesAtSameRevision } from "../../../../main/engines/etcd/views/consistency";
+import type { DataDirectorySpace } from "../../../../main/engines/etcd/reading/directory";
+import { findings as etcdFindings } from "../../../../main/engines/etcd/health/findings";
+import {
+  createEtcdProbes,
+  type EtcdProbes,
+  type KeyValueStoreHash,
+} from "../../../../main/engines/etcd/reading/probes";
 import { clearNoSpaceAlarmRecovery } from "../../../../main/engines/etcd/recovery/clear-no-space";
 import { defragmentMember } from "../../../../main/engines/etcd/recovery/defragment";
 import { etcdConditionChecks } from "../../../../main/engines/etcd/recovery/conditions";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createEtcdProbes } from "../../../../main/engines/etcd/probes";
+import { createEtcdProbes } from "../../../../main/engines/etcd/reading/probes";
 import { etcdSettings } from "../../../../main/engines/etcd/settings";
 import { buildMemberConfig } from "../../../../main/fleet/inventory/gather";
 import { findResponse, listCaseNames } from "../../../../tools/record/case";

@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { chooseMeasuredKeys, listPrefixes, measurePrefix } from "../../../../main/engines/etcd/diagnostics/key-usage";
-import { explainUsage } from "../../../../main/engines/etcd/diagnostics/quota";
-import { replaceValuesWithSizes } from "../../../../main/engines/etcd/diagnostics/read-keys";
+import {
+  chooseMeasuredKeys,
+  listPrefixes,
+  measurePrefix,
+} from "../../../../main/engines/etcd/health/diagnostics/key-usage";
+import { explainUsage } from "../../../../main/engines/etcd/health/diagnostics/quota";
+import { replaceValuesWithSizes } from "../../../../main/engines/etcd/health/diagnostics/read-keys";
 
 const listKeys = (prefix, count, version = 1) =>
   Array.from({ length: count }, (_, at) => ({ name: `${prefix}${at}`, version }));

@@ -14,9 +14,13 @@ import {
   type DataDirectory,
   type DataDirectoryRenamePermission,
   type DataDirectorySpace,
-} from "../../../../main/engines/etcd/directory";
-import { findings as etcdFindings } from "../../../../main/engines/etcd/findings";
-import { createEtcdProbes, type EtcdProbes, type EtcdMemberListEntry } from "../../../../main/engines/etcd/probes";
+} from "../../../../main/engines/etcd/reading/directory";
+import { findings as etcdFindings } from "../../../../main/engines/etcd/health/findings";
+import {
+  createEtcdProbes,
+  type EtcdProbes,
+  type EtcdMemberListEntry,
+} from "../../../../main/engines/etcd/reading/probes";
 import { etcdConditionChecks } from "../../../../main/engines/etcd/recovery/conditions";
 import { replaceMember } from "../../../../main/engines/etcd/recovery/replace";
 import { etcdSettings, type EtcdMemberConfig } from "../../../../main/engines/etcd/settings";

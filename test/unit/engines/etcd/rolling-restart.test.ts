@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
-import { createEtcdProbes, type EtcdProbes } from "../../../../main/engines/etcd/probes";
+import { createEtcdProbes, type EtcdProbes } from "../../../../main/engines/etcd/reading/probes";
 import { etcdConditionChecks } from "../../../../main/engines/etcd/recovery/conditions";
 import { rollingRestart } from "../../../../main/engines/etcd/recovery/rolling-restart";
 import { etcdSettings } from "../../../../main/engines/etcd/settings";

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { parseConninfo } from "../../../../main/engines/postgresql/replication/conninfo";
+import { parseConninfo } from "../../../../main/engines/postgresql/replication/reading/conninfo";
 import { listNamedMembers } from "./ledger";
 import { engine, readServer } from "./postgresql-readings";
 import { drawWeighted } from "./simulation";

@@ -3,7 +3,7 @@ import { selectExitCauseLines } from "../../../../contract/logic/exit-cause";
 import { getDismissalCode, getFindingCause } from "../../../../contract/logic/findings";
 import { catalogues } from "../../../../main/catalogue";
 import { flink } from "../../../../main/engines/flink";
-import { isOwnJobManager } from "../../../../main/engines/flink/identity";
+import { isOwnJobManager } from "../../../../main/engines/flink/model/identity";
 import { listClusterDependencies, listHostAliases } from "../../../../main/fleet/inventory/dependencies";
 import { replayCase } from "../../../../tools/record/case";
 import { assessMembers, assessCase } from "../../../../tools/record/evaluate-case";

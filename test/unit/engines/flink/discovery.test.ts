@@ -12,9 +12,9 @@ import {
 import { detectFlinkServiceControl } from "../../../../main/engines/flink/discovery/launch";
 import { formatStorage } from "../../../../main/engines/flink/discovery/query";
 import { generalizeLogFiles } from "../../../../main/engines/flink/discovery/standalone";
-import { flinkLogs } from "../../../../main/engines/flink/logs";
+import { flinkLogs } from "../../../../main/engines/flink/health/logs";
 import { buildLogQueries } from "../../../../main/monitor/logs/log-queries";
-import { getOption, readHighAvailability } from "../../../../main/engines/flink/options";
+import { getOption, readHighAvailability } from "../../../../main/engines/flink/reading/options";
 import { flinkMainClasses } from "../../../../main/engines/flink/settings";
 
 function readConfiguration(files, args = []) {

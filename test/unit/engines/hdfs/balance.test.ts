@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engines/hdfs";
-import { maxBalancerIterations, balancerLoopScript } from "../../../../main/engines/hdfs/readings/balancer-process";
+import { maxBalancerIterations, balancerLoopScript } from "../../../../main/engines/hdfs/reading/balancer-process";
 import { planHdfsBlockMoves } from "../../../../main/engines/hdfs/views/utilization";
 import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/evaluate-case";

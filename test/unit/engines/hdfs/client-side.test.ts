@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hdfs } from "../../../../main/engines/hdfs";
-import { dataPortsProbe } from "../../../../main/engines/hdfs/readings/data-ports";
-import { createDirectoryUseProbe } from "../../../../main/engines/hdfs/readings/directories";
+import { dataPortsProbe } from "../../../../main/engines/hdfs/reading/data-ports";
+import { createDirectoryUseProbe } from "../../../../main/engines/hdfs/reading/directories";
 import { findActiveNameNode } from "../../../../main/engines/hdfs/snapshot";
 import { formatTranscriptSection } from "../../../../main/remote/probe/parse/series";
 import { editCase, listFindingLevels } from "../../../support/field-cases";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engines/hdfs";
-import { createFencingConfigProbe } from "../../../../main/engines/hdfs/fencing";
+import { createFencingConfigProbe } from "../../../../main/engines/hdfs/reading/fencing";
 import { hdfsSettings } from "../../../../main/engines/hdfs/settings";
 import { buildMemberConfig } from "../../../../main/fleet/inventory/gather";
 import { readCase } from "../../../../tools/record/case";

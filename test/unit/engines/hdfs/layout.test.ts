@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseHdfsTopologyConfig } from "../../../../main/engines/hdfs/discovery";
-import { createHdfsProbes } from "../../../../main/engines/hdfs/readings/probes";
+import { createHdfsProbes } from "../../../../main/engines/hdfs/reading/probes";
 import type { HdfsMemberConfig } from "../../../../main/engines/hdfs/settings";
 import { hdfs } from "../../../../main/engines/hdfs";
 import { parseHadoopConfiguration } from "../../../../main/engines/shared/hadoop/configuration";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engines/hdfs";
-import { createHdfsProbes } from "../../../../main/engines/hdfs/readings/probes";
+import { createHdfsProbes } from "../../../../main/engines/hdfs/reading/probes";
 import { parseJsvcLiveness } from "../../../../main/engines/shared/hadoop/jsvc";
 import { yarn } from "../../../../main/engines/yarn";
 import { replayCase } from "../../../../tools/record/case";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { chooseReplication } from "../../../../main/engines/kafka/canary/plans";
-import { createLeaderServer } from "../../../../main/engines/kafka/canary/requests";
+import { chooseReplication } from "../../../../main/engines/kafka/clients/canary/plans";
+import { createLeaderServer } from "../../../../main/engines/kafka/clients/canary/requests";
 import type { KafkaCall, ServiceCall } from "../../../../main/remote/probe/probe";
 
 /** A log that can be cut off and refilled at an exact offset, which a real election does not allow. */

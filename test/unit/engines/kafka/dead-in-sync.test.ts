@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { kafka } from "../../../../main/engines/kafka";
 import { listNonPreferredLeaders } from "../../../../main/engines/kafka/snapshot";
-import { assessKafkaTolerance } from "../../../../main/engines/kafka/tolerance";
+import { assessKafkaTolerance } from "../../../../main/engines/kafka/model/tolerance";
 import { replayCase } from "../../../../tools/record/case";
 
 const engine = kafka.open((opened) => opened);

@@ -5,12 +5,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { listLostReplicas } from "../../../../main/engines/kafka/directories";
-import {
-  createDiskInspectionProbe,
-  parseLogDirectoryDiskStates,
-} from "../../../../main/engines/kafka/readings/on-disk";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+import { listLostReplicas } from "../../../../main/engines/kafka/model/directories";
+import { createDiskInspectionProbe, parseLogDirectoryDiskStates } from "../../../../main/engines/kafka/reading/on-disk";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { restoreLogDirectories } from "../../../../main/engines/kafka/recovery/restore-directories";
 import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engines/kafka/settings";
 import { findServer, buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engines/kafka/snapshot";

@@ -3,8 +3,8 @@ import { listSuggestedActions } from "../../../../contract/logic/suggested-actio
 import type { Engine } from "../../../../main/engines/api/engine";
 import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { findings as kafkaFindings } from "../../../../main/engines/kafka/findings";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+import { findings as kafkaFindings } from "../../../../main/engines/kafka/health/findings";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { electUncleanLeaders } from "../../../../main/engines/kafka/recovery/elect-unclean";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
 import { restartServer } from "../../../../main/engines/kafka/recovery/restart";

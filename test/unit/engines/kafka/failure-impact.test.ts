@@ -5,8 +5,8 @@ import {
   assessKafkaFailureImpact,
   computeAffectedPartitionsPerBroker,
   type PartitionsAffectedByBrokerStop,
-} from "../../../../main/engines/kafka/failure-impact";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+} from "../../../../main/engines/kafka/model/failure-impact";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { kafkaSettings } from "../../../../main/engines/kafka/settings";
 import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engines/kafka/snapshot";
 import { replayCase } from "../../../../tools/record/case";

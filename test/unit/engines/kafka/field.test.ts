@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../../../main/engines/kafka";
-import { parseCommittedOffsets } from "../../../../main/engines/kafka/readings/group-parsers";
+import { parseCommittedOffsets } from "../../../../main/engines/kafka/reading/group-parsers";
 import { ServiceProtocolError } from "../../../../main/remote/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/remote/probe/wire/kafka/codec";
 import { queryAllKafkaResources } from "../../../../main/remote/probe/wire/kafka/lists";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { countWrittenMessages } from "../../../../main/engines/kafka/readings/group-parsers";
+import { countWrittenMessages } from "../../../../main/engines/kafka/reading/group-parsers";
 
 it.each([
   ["an idle broker", { a: 5 }, { a: 5 }, 0],

@@ -7,13 +7,13 @@ import {
 } from "../../../../main/engines/api/recovery";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { findings as kafkaFindings } from "../../../../main/engines/kafka/findings";
+import { findings as kafkaFindings } from "../../../../main/engines/kafka/health/findings";
 import type {
   LogDirectory,
   Partition,
   ReplicationThrottleSetting,
-} from "../../../../main/engines/kafka/readings/parsers";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+} from "../../../../main/engines/kafka/reading/parsers";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
 import {
   drainBroker,

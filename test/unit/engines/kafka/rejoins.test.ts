@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { listRules } from "../../../../main/engines/api/findings";
 import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
-import { mayBeginLoop, trackRejoins } from "../../../../main/engines/kafka/rejoins";
+import { mayBeginLoop, trackRejoins } from "../../../../main/engines/kafka/model/rejoins";
 
 const states = { S: "Stable", N: "Stable", R: "PreparingRebalance", E: "Empty" };
 

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { readGroup } from "../../../../main/engines/kafka/consumers/read-group";
-import { listMoves, planReset, resetConditionChecks } from "../../../../main/engines/kafka/consumers/reset-offsets";
+import { readGroup } from "../../../../main/engines/kafka/activity/consumers/read-group";
+import {
+  listMoves,
+  planReset,
+  resetConditionChecks,
+} from "../../../../main/engines/kafka/activity/consumers/reset-offsets";
 
 const members = ["k1", "k2"].map((node) => ({
   member: node,

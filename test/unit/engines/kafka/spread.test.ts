@@ -4,15 +4,15 @@ import type {
   PartitionMove,
   BrokerCapacity,
   PartitionPlacement,
-} from "../../../../main/engines/kafka/placement/placement-model";
-import { computeRackDistribution as judgeRacks } from "../../../../main/engines/kafka/placement/racks";
+} from "../../../../main/engines/kafka/recovery/placement/placement-model";
+import { computeRackDistribution as judgeRacks } from "../../../../main/engines/kafka/recovery/placement/racks";
 import {
   planBrokerDemotion,
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
   planMovesOffOverloadedBroker,
-} from "../../../../main/engines/kafka/placement/rebalance";
+} from "../../../../main/engines/kafka/recovery/placement/rebalance";
 
 const lots = 1e15;
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import { kafka } from "../../../../main/engines/kafka";
-import { findMetricsSource } from "../../../../main/engines/kafka/readings/metrics-source";
+import { findMetricsSource } from "../../../../main/engines/kafka/reading/metrics-source";
 import {
   countBytesSentByBusiestInterface,
   createTrafficProbe,
   networkProbe,
-} from "../../../../main/engines/kafka/views/traffic";
+} from "../../../../main/engines/kafka/reading/traffic";
 import { editCase } from "../../../support/field-cases";
 
 const listMetric = ({ members }: Assessment, name: string) =>

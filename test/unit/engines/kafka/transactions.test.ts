@@ -3,7 +3,7 @@ import type { Engine } from "../../../../main/engines/api/engine";
 import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { abortTransaction } from "../../../../main/engines/kafka/recovery/abort-transaction";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
 import { kafkaSettings } from "../../../../main/engines/kafka/settings";

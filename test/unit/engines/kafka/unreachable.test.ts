@@ -4,7 +4,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
 import { kafka } from "../../../../main/engines/kafka";
-import type { KafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+import type { KafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import { kafkaEvaluators } from "../../../../main/engines/kafka/recovery/conditions";
 import { rollingRestart } from "../../../../main/engines/kafka/recovery/rolling-restart";
 import type { kafkaSettings } from "../../../../main/engines/kafka/settings";

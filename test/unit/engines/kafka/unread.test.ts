@@ -1,9 +1,9 @@
 // Messages that the brokers delete before a consumer group has read them.
 import { describe, expect, it } from "vitest";
 import { listRules } from "../../../../main/engines/api/findings";
-import { listConsumerGroups } from "../../../../main/engines/kafka/groups";
+import { listConsumerGroups } from "../../../../main/engines/kafka/model/groups";
 import { consumerGroupFindings } from "../../../../main/engines/kafka/health/groups";
-import { listUnreadMessages } from "../../../../main/engines/kafka/unread";
+import { listUnreadMessages } from "../../../../main/engines/kafka/model/unread";
 import { listLossFindings } from "../../../../main/monitor/problems/events/findings";
 import { emptyEventRecord } from "../../../../main/monitor/problems/events/record";
 import { noteUnreadData } from "../../../../main/monitor/problems/events/unread";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { linuxProbes, parseOomKills, parseHostMetrics } from "../../../../main/engines/linux/probes";
+import { linuxProbes, parseOomKills, parseHostMetrics } from "../../../../main/engines/linux/reading/probes";
 
 function answerOf(
   ask: (typeof linuxProbes)["pulse"]["ask"],

@@ -1,7 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { linuxProbes, parseHostTimeAndResourceUsage, parseKernelState } from "../../../../main/engines/linux/probes";
+import {
+  linuxProbes,
+  parseHostTimeAndResourceUsage,
+  parseKernelState,
+} from "../../../../main/engines/linux/reading/probes";
 import { readResponse } from "../../../../tools/record/case";
 
 const { ask } = linuxProbes.kernel;

@@ -2,8 +2,8 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { parseProcessTable, processCountersScript } from "../../../../main/engines/linux/process-counters";
-import { measurePrograms } from "../../../../main/engines/linux/programs";
+import { parseProcessTable, processCountersScript } from "../../../../main/engines/linux/reading/process-counters";
+import { measurePrograms } from "../../../../main/engines/linux/activity/programs";
 
 /** Two readings, ten seconds apart, in which the host used two processors. */
 function measure(before: string, now: string) {

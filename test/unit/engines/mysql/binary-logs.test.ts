@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { attachBackups } from "../../../../main/engines/api/known-backups";
-import { parseStoredFiles } from "../../../../main/engines/mysql/binary-logs/stored-files";
+import { parseStoredFiles } from "../../../../main/engines/mysql/model/binary-logs/stored-files";
 import { open, read, running, stopped } from "./model-cluster";
 import { mysqlBackups } from "../../../../main/engines/mysql/backups";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseChannels } from "../../../../main/engines/mysql/readings/channels";
+import { parseChannels } from "../../../../main/engines/mysql/reading/channels";
 
 const stoppedChannel = {
   Connection_name: "",

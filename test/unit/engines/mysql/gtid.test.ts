@@ -10,7 +10,7 @@ import {
   subtractGtids,
   toGtidPosition,
   uniteGtids,
-} from "../../../../main/engines/mysql/gtid";
+} from "../../../../main/engines/mysql/model/gtid";
 import { ParseError } from "../../../../main/remote/probe/probe";
 
 const a = "3e11fa47-71ca-11e1-9e33-c80aa9429562";

@@ -1,6 +1,6 @@
 // Builds snapshots of MariaDB clusters from a few facts about each server.
 import { mysqlRecoveries } from "../../../../main/engines/mysql/recovery";
-import { mysqlSafety } from "../../../../main/engines/mysql/safety/facts";
+import { mysqlSafety } from "../../../../main/engines/mysql/recovery/safety/facts";
 import { enforceSafetyRules } from "../../../../main/engines/shared/safety/enforce";
 import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import { mysqlSettings } from "../../../../main/engines/mysql/settings";

@@ -9,7 +9,7 @@ import {
   parseBootOptions,
   selectLaunchOptions,
   startsReadOnly,
-} from "../../../../main/engines/mysql/readings/option-files";
+} from "../../../../main/engines/mysql/reading/option-files";
 
 /** Runs the real script on a directory that stands for a container's root. A value that starts with `->` is a link. */
 function scan(files: Record<string, string>, launchOptions = "") {

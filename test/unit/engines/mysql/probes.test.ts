@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { mysql } from "../../../../main/engines/mysql";
-import { createMysqlProbes } from "../../../../main/engines/mysql/readings/probes";
+import { createMysqlProbes } from "../../../../main/engines/mysql/reading/probes";
 import { replayCase } from "../../../../tools/record/case";
 
 /** The kernel adds the page faults of every finished child to the shell's count, so even a subshell shows there. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { replayCase } from "../../../../tools/record/case";
-import { openEngine, replaceIn } from "../redis-support";
+import { openEngine, replaceIn } from "../redis/support";
 
 const mysql = openEngine("mysql");
 

@@ -1,7 +1,7 @@
 // Replication without GTIDs, pairs of masters, and the rules that other failover tools have too.
 import { describe, expect, it } from "vitest";
-import { interruptedReplayFile } from "../../../../main/engines/mysql/positions";
-import { parseOnlyRoutes } from "../../../../main/engines/mysql/readings/maxscale";
+import { interruptedReplayFile } from "../../../../main/engines/mysql/model/positions";
+import { parseOnlyRoutes } from "../../../../main/engines/mysql/reading/maxscale";
 import { checks } from "../../../../main/engines/mysql/recovery/conditions";
 import type { UntypedValue } from "../../../support/field-cases";
 import { connected, open, read, running, stopped, unreachable } from "./model-cluster";

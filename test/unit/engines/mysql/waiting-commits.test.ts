@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { mysql } from "../../../../main/engines/mysql";
-import { parseSessions } from "../../../../main/engines/mysql/readings/activity";
-import { createMysqlProbes } from "../../../../main/engines/mysql/readings/probes";
+import { parseSessions } from "../../../../main/engines/mysql/reading/activity";
+import { createMysqlProbes } from "../../../../main/engines/mysql/reading/probes";
 import { replayCase } from "../../../../tools/record/case";
 
 const waiter = { reader: null, state: "Waiting for semi-sync ACK from slave", waiting: "0", longest_seconds: "0" };

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { explainExit, selectExitCauseLines, summarizeStartFailure } from "../../../../contract/logic/exit-cause";
 import type { ProcessExit } from "../../../../contract/model/logs";
 import { engines } from "../../../../tools/setup/all-engines";
-import { postgresqlLogMarks } from "../../../../main/engines/postgresql/server/log-marks";
+import { postgresqlLogMarks } from "../../../../main/engines/postgresql/server/health/log-marks";
 import { parseLogLines } from "../../../../main/monitor/logs/explain-lines";
 import { parseProcessExit } from "../../../../main/engines/shared/process/read-exit";
 

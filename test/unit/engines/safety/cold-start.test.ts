@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
-import { describeGaleraPosition, parseRecoveredPosition } from "../../../../main/engines/mysql/clustered/galera";
-import { compareGtidSets } from "../../../../main/engines/mysql/clustered/group";
+import {
+  describeGaleraPosition,
+  parseRecoveredPosition,
+} from "../../../../main/engines/mysql/recovery/clustered/galera";
+import { compareGtidSets } from "../../../../main/engines/mysql/recovery/clustered/group";
 import { chooseFounder, planBootstrap } from "../../../../main/engines/shared/start/cold-start/bootstrap";
 import { judgeReturnedMember } from "../../../../main/engines/shared/start/cold-start/fence-lost";
 import { orderStarts, type StartCandidate } from "../../../../main/engines/shared/start/cold-start/order";

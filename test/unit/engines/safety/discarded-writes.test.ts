@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
-import { countMostRemovals } from "../../../../main/engines/redis/replication/stranded-writes";
+import { countMostRemovals } from "../../../../main/engines/redis/replication/recovery/safety/stranded-writes";
 import { sharedDirectory } from "../../../../main/engines/shared/control/shared-directory";
 import { replayCase } from "../../../../tools/record/case";
 import { engines } from "../../../../tools/setup/all-engines";
-import { addKeys, findRecovery, openEngine } from "../redis-support";
+import { addKeys, findRecovery, openEngine } from "../redis/support";
 
 const unreadable = { kind: "unavailable", reason: { code: "ssh/sudo-refused", facts: {} } };
 const roomy = "size 16384\nplace 900000 /var/lib/server\nparent 900000 /var/lib";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import { warnOfEndedWork } from "../../../../main/engines/shared/safety/work-in-flight";
 import { computePlanFingerprint, describePlanChange } from "../../../../main/recovery/runner/plan/fingerprint";
-import { parseSnapshots } from "../../../../main/engines/elasticsearch/work-in-flight";
+import { parseSnapshots } from "../../../../main/engines/elasticsearch/recovery/safety/work-in-flight";
 
 const backup = (ageMs: number) => ({ kind: "backup", name: "pg_dump, backup@10.0.0.9", ageMs });
 const transaction = (ageMs: number) => ({ kind: "transaction", name: "PID 812 (month_end, app)", ageMs });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { formatAssignment, formatOptionLine } from "../../../../main/engines/mysql/verify/editor";
 import { checkVariable, isSameVariable } from "../../../../main/engines/mysql/verify/variables";
 import { formatAlterSystem } from "../../../../main/engines/postgresql/replication/verify/editor";
-import { readParameter } from "../../../../main/engines/postgresql/server/settings/parameter";
+import { readParameter } from "../../../../main/engines/postgresql/server/verify/settings/parameter";
 import { checkDirective, isSameDirective } from "../../../../main/engines/redis/server/verify/editor";
 
 const describeCheck = (result) => result?.code?.replace("setting/value.", "") ?? result;

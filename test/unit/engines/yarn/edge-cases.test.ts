@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
 import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { findings as yarnFindings } from "../../../../main/engines/yarn/findings";
-import { createYarnProbes, type YarnProbes } from "../../../../main/engines/yarn/probes";
+import { findings as yarnFindings } from "../../../../main/engines/yarn/health/findings";
+import { createYarnProbes, type YarnProbes } from "../../../../main/engines/yarn/reading/probes";
 import { decommissionNodeManager, recommissionNodeManager } from "../../../../main/engines/yarn/recovery/decommission";
 import { failover } from "../../../../main/engines/yarn/recovery/failover";
 import { checks } from "../../../../main/engines/yarn/recovery/conditions";
@@ -15,11 +15,11 @@ import {
   type NodeManagerReport,
   type ResourceManagerStatus,
   type PendingApplication,
-} from "../../../../main/engines/yarn/resource-manager";
+} from "../../../../main/engines/yarn/reading/resource-manager";
 import { yarnSettings } from "../../../../main/engines/yarn/settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "../../../../main/engines/yarn/snapshot";
 import { countSpareServers } from "../../../../main/engines/shared/views/spare-capacity";
-import { assessYarnFaultTolerance } from "../../../../main/engines/yarn/tolerance";
+import { assessYarnFaultTolerance } from "../../../../main/engines/yarn/model/tolerance";
 import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/remote/probe/probe";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 

@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engines/api/engine";
 import { listRules } from "../../../../main/engines/api/findings";
 import type { MemberProbeResults } from "../../../../main/engines/api/member";
-import { findings, findings as zookeeperFindings } from "../../../../main/engines/zookeeper/findings";
+import { findings, findings as zookeeperFindings } from "../../../../main/engines/zookeeper/health/findings";
 import {
   createZookeeperProbes,
   type ServerMetrics,
   type ZookeeperProbes,
-} from "../../../../main/engines/zookeeper/probes";
+} from "../../../../main/engines/zookeeper/reading/probes";
 import { zookeeperSettings } from "../../../../main/engines/zookeeper/settings";
 import { buildEnsembleSnapshot } from "../../../../main/engines/zookeeper/snapshot";
 import type { Reading } from "../../../../main/remote/probe/probe";

@@ -9,7 +9,7 @@ import {
   createZookeeperProbes,
   type ZookeeperOnDiskState,
   type ZookeeperProbes,
-} from "../../../../main/engines/zookeeper/probes";
+} from "../../../../main/engines/zookeeper/reading/probes";
 import { restartServer } from "../../../../main/engines/zookeeper/recovery/restart";
 import { resyncServer } from "../../../../main/engines/zookeeper/recovery/resync";
 import { zookeeperSettings, type ZookeeperMemberConfig } from "../../../../main/engines/zookeeper/settings";

@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { formatServerListsForComparison, parseServerLines } from "../../../../main/engines/zookeeper/server-lines";
+import {
+  formatServerListsForComparison,
+  parseServerLines,
+} from "../../../../main/engines/zookeeper/reading/server-lines";
 import { readResponse } from "../../../../tools/record/case";
 
 describe("server weights in an ensemble with hierarchical quorums", () => {

@@ -11,7 +11,7 @@ import { kafkaDiscovery } from "../../../../main/engines/kafka/discovery";
 import {
   readPatroniConfigScript,
   parsePatroniConfig as parsePatroni,
-} from "../../../../main/engines/postgresql/patroni/configuration";
+} from "../../../../main/engines/postgresql/patroni/discovery/configuration";
 import { parseFilteredYaml } from "../../../../main/engines/shared/config-files/yaml";
 import { buildYamlFilter } from "../../../../main/engines/shared/config-files/yaml-filter";
 import { parseHadoopConfiguration } from "../../../../main/engines/shared/hadoop/configuration";

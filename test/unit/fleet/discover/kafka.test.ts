@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { DiscoveryContext, HostProcess } from "../../../../main/engines/api/discovery";
 import { kafkaDiscovery } from "../../../../main/engines/kafka/discovery";
-import { createKafkaProbes } from "../../../../main/engines/kafka/readings/probes";
+import { createKafkaProbes } from "../../../../main/engines/kafka/reading/probes";
 import type { KafkaMemberConfig } from "../../../../main/engines/kafka/settings";
 import type { Command, HostSshClient } from "../../../../main/remote/ssh/access";
 import { readResponse } from "../../../../tools/record/case";

@@ -9,16 +9,16 @@ import { divideTotal, listBreakdowns } from "../../../../contract/logic/parts";
 import { addRecordedParts } from "../../../../main/monitor/assess/activity/parts";
 import { catalogues } from "../../../../main/catalogue";
 import { formatParts } from "../../../../main/app/cli/parts-text";
-import { explainLag } from "../../../../main/engines/kafka/diagnostics/lag";
+import { explainLag } from "../../../../main/engines/kafka/health/diagnostics/lag";
 import {
   parseClientSockets,
   readClientTraffic,
   readWaitingClients,
 } from "../../../../main/engines/shared/load/client-sockets";
 import { listStaleTables } from "../../../../main/engines/shared/load/table-statistics";
-import { createPostgresqlServerTotals } from "../../../../main/engines/postgresql/server/totals";
+import { createPostgresqlServerTotals } from "../../../../main/engines/postgresql/server/health/totals";
 import { checkUnreadReplies } from "../../../../main/engines/redis/server/activity/clients";
-import { createRedisServerTotals } from "../../../../main/engines/redis/server/totals";
+import { createRedisServerTotals } from "../../../../main/engines/redis/server/health/totals";
 import { readKeyPatterns } from "../../../../main/engines/redis/server/activity/key-patterns";
 import { addParts } from "../../../../main/monitor/investigate/read-parts";
 import "../../../../tools/setup/all-engines";

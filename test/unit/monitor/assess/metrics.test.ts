@@ -1,8 +1,11 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import type { Engine } from "../../../../main/engines/api/engine";
-import { listRedisClusterMembers } from "../../../../main/engines/redis/cluster/members";
-import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engines/redis/cluster/probes";
+import { listRedisClusterMembers } from "../../../../main/engines/redis/cluster/views/members";
+import {
+  createRedisClusterProbes,
+  type RedisClusterProbes,
+} from "../../../../main/engines/redis/cluster/reading/probes";
 import { redisClusterSettings } from "../../../../main/engines/redis/cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../../main/engines/redis/cluster/snapshot";
 import { replayCase } from "../../../../tools/record/case";

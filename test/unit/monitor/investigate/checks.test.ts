@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { searchDiagnostics } from "../../../../main/engines/elasticsearch/diagnostics";
+import { searchDiagnostics } from "../../../../main/engines/elasticsearch/health/diagnostics";
 import { getDiagnosis } from "../../../../contract/logic/diagnoses";
 import { redact } from "../../../../contract/logic/redact";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";

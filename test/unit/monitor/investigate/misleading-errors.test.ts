@@ -1,10 +1,10 @@
 // Errors whose words suggest another cause than they have.
 import { describe, expect, it } from "vitest";
-import { checkFullTable } from "../../../../main/engines/mysql/investigate/failing-tables";
+import { checkFullTable } from "../../../../main/engines/mysql/health/diagnostics/failing-tables";
 import { findSignedCause } from "../../../../main/engines/shared/investigate/check-logs";
 import { explainSystemError } from "../../../../main/engines/shared/investigate/system-errors";
-import { listClientErrorSigns } from "../../../../main/engines/postgresql/server/investigate/client-errors";
-import { checkMemory } from "../../../../main/engines/redis/server/investigations";
+import { listClientErrorSigns } from "../../../../main/engines/postgresql/server/health/diagnostics/client-errors";
+import { checkMemory } from "../../../../main/engines/redis/server/health/diagnostics";
 import { selectUnread } from "../../../../main/monitor/investigate/schedule";
 import { engines } from "../../../../tools/setup/all-engines";
 import { createInquiry, createServer, diagnoseFinding, parseLog, examineAfter } from "../../../support/inquiry";

@@ -1,6 +1,6 @@
 // The master's list is built here, because a driver's end cannot be timed against its application's on demand.
 import { expect, it } from "vitest";
-import { listStandaloneRuns } from "../../../../main/engines/spark/job-runs/standalone";
+import { listStandaloneRuns } from "../../../../main/engines/spark/jobs/standalone";
 
 const memberConfig = { settings: { kind: "worker", host: "w1", port: 8081, tls: false, kerberos: false, keytab: "" } };
 const daemon = { node: "w1", memberConfig, answer: { kind: "value" } };

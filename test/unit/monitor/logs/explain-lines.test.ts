@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { postgresqlLogs } from "../../../../main/engines/postgresql/replication/logs";
+import { postgresqlLogs } from "../../../../main/engines/postgresql/replication/health/logs";
 import { parseLogLines, mergeLogLines, type LogOrigin } from "../../../../main/monitor/logs/explain-lines";
 
 const recorded = (name: string): string => readFileSync(join(import.meta.dirname, name), "utf8");

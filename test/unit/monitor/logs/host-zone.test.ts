@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { etcdLogs } from "../../../../main/engines/etcd/logs";
-import { kafkaLogs } from "../../../../main/engines/kafka/logs";
-import { postgresqlLogs } from "../../../../main/engines/postgresql/replication/logs";
-import { redisClusterLogs } from "../../../../main/engines/redis/cluster/logs";
+import { etcdLogs } from "../../../../main/engines/etcd/health/logs";
+import { kafkaLogs } from "../../../../main/engines/kafka/health/logs";
+import { postgresqlLogs } from "../../../../main/engines/postgresql/replication/health/logs";
+import { redisClusterLogs } from "../../../../main/engines/redis/cluster/health/logs";
 import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../../main/monitor/logs/host-zone";
 
 /** Output of GNU date in November 2026: one line for each offset change, and the last sample. */

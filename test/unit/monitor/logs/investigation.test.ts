@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { summarizeStartFailure } from "../../../../contract/logic/exit-cause";
-import { postgresqlLogMarks } from "../../../../main/engines/postgresql/server/log-marks";
+import { postgresqlLogMarks } from "../../../../main/engines/postgresql/server/health/log-marks";
 import { groupLogEntries } from "../../../../contract/logic/log-patterns";
 import { findEngineById } from "../../../../main/engines/registry";
 import { checkExit } from "../../../../main/engines/shared/investigate/check-exit";
 import { checkLogs } from "../../../../main/engines/shared/investigate/check-logs";
 import { checkNewLogErrors } from "../../../../main/engines/shared/investigate/check-new-errors";
 import { refineCauses } from "../../../../main/engines/shared/investigate/refine";
-import { explainStartRefusal } from "../../../../main/engines/postgresql/server/investigate/start-refusal";
+import { explainStartRefusal } from "../../../../main/engines/postgresql/server/health/diagnostics/start-refusal";
 import { findRejection } from "../../../../main/monitor/investigate/rejected-file";
 import { measureClientErrors } from "../../../../main/monitor/logs/client-errors";
 import { createInquiry, createServer, diagnoseFinding, parseLog } from "../../../support/inquiry";

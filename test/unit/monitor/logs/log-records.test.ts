@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { filterLogLines } from "../../../../contract/logic/log-filter";
-import { convertCsvLog, convertJsonLog } from "../../../../main/engines/postgresql/server/log-records";
+import { convertCsvLog, convertJsonLog } from "../../../../main/engines/postgresql/server/health/log-records";
 
 const time = "2027-01-02 16:58:12.345 CST";
 const head = `${time},"shop","shop",812,"10.0.0.7:41234",6957f8a4.32c,1,"INSERT",2027-01-02 16:58:10 CST,3/7,0`;

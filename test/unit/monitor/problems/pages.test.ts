@@ -4,7 +4,7 @@ import { alertChannelDefaults } from "../../../../contract/model/alerts";
 import { emptyAlertState } from "../../../../main/reporting/alerts/state";
 import { createAlertTranslator, formatAlertText } from "../../../../main/reporting/alerts/text";
 import { updateAlertsFromPoll } from "../../../../main/reporting/alerts/channels";
-import { findings as hdfsFindings } from "../../../../main/engines/hdfs/findings";
+import { findings as hdfsFindings } from "../../../../main/engines/hdfs/health/findings";
 import { buildProblems } from "../../../../main/monitor/problems/build";
 import { noCircumstances } from "../../../../main/monitor/problems/circumstances";
 import { emptyEventRecord } from "../../../../main/monitor/problems/events/record";

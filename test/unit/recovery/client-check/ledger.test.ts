@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createLedger } from "../../../../main/recovery/client-check/canary/ledger";
-import { findLastToken } from "../../../../main/engines/postgresql/server/canary/requests";
+import { findLastToken } from "../../../../main/engines/postgresql/server/clients/canary/requests";
 
 /** A ledger whose slot held another process's token, and that has since had three writes acknowledged. */
 function openLedger() {

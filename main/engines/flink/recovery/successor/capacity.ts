@@ -1,7 +1,7 @@
 // Whether the new job fits. Each check refuses the plan while the old job still runs.
 import { createMessage } from "../../../../../contract/i18n/message";
 import { buildResourceManagerLogin } from "../../../shared/yarn-applications/applications";
-import type { RememberedJob } from "../../memory";
+import type { RememberedJob } from "../../model/memory";
 import { listRegistrations } from "../../snapshot";
 import {
   awaitReading,

@@ -1,7 +1,7 @@
 // The options that a job may have got from its client, and that its successor must therefore be given.
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { getDetailValue } from "../../../shared/rest/details";
-import type { RememberedJob } from "../../memory";
+import type { RememberedJob } from "../../model/memory";
 import { buildCheckpointOptions, isVersionAtLeast } from "../checkpoint-settings";
 import type { PlanContext } from "../lookups";
 import { findOwnCheckpointDirectory, lacksJobDirectory } from "../paths";

@@ -6,7 +6,7 @@ import type { HostPrerequisite, PlanLookup, PlannedSteps, Step, StepResult } fro
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
-import { filterGtidsByServer } from "../../gtid";
+import { filterGtidsByServer } from "../../model/gtid";
 import { buildMysqlLogin } from "../../settings";
 import {
   findChannelSource,
@@ -35,7 +35,7 @@ import {
 } from "./rebuild-scripts";
 import { planJoin } from "./rejoin";
 import { getPositionOptions } from "../log-start";
-import { listBinlogFilters } from "../../safety/filters";
+import { listBinlogFilters } from "../safety/filters";
 
 const copyDeadlineMs = 24 * 60 * 60_000;
 const dumpPrivileges = "SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, RELOAD, PROCESS, REPLICATION CLIENT";

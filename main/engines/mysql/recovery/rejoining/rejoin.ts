@@ -6,7 +6,7 @@ import { canFence } from "../../../shared/control/service";
 import { parseServiceControl } from "../../../shared/control/service-control";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
-import { isOptionOn } from "../../readings/option-files";
+import { isOptionOn } from "../../reading/option-files";
 import {
   findSolePrimary,
   isRunning,
@@ -16,7 +16,7 @@ import {
   type RunningServer,
   assignsGtids,
 } from "../../snapshot";
-import { describeBackupLock } from "../../locks";
+import { describeBackupLock } from "../../model/locks";
 import { checkUsesGtids } from "../candidates";
 import { checkNoExtraGtids, checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "../conditions";
 import { buildFinalStopStep, buildUnfenceStep, canWriteFence, planEndStartAttempts } from "../fence";
@@ -27,7 +27,7 @@ import { getReplicaValues } from "../semi-sync";
 import { buildSqlEffect, type GlobalValues, getStrictReadOnlyValues } from "../sql";
 import { buildAttachStep, buildMakeReadOnlyStep, buildReplicaStartStep, type AttachOptions } from "../steps";
 import { warnOfPrivilegedWriters } from "../switchover";
-import { hasCanary, planForgetting, scanExtraTransactions } from "../../canary/extra-transactions";
+import { hasCanary, planForgetting, scanExtraTransactions } from "../../clients/canary/extra-transactions";
 
 /** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
 export const rejoinAsReplica = defineMemberAction<MysqlSnapshot, MysqlServer>({

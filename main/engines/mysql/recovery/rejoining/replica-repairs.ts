@@ -5,9 +5,9 @@ import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from
 import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { canaryName } from "../../../api/clients";
-import { planMissingTable } from "../../canary/missing-table";
-import { listSourcesWithPurgedLogs, findErrantGtids } from "../../divergence";
-import { countMissingTransactions } from "../../gtid";
+import { planMissingTable } from "../../clients/canary/missing-table";
+import { listSourcesWithPurgedLogs, findErrantGtids } from "../../model/divergence";
+import { countMissingTransactions } from "../../model/gtid";
 import {
   findSolePrimary,
   getReceivedGtids,
@@ -17,7 +17,7 @@ import {
   listPrimaries,
   listRunningServers,
 } from "../../snapshot";
-import { removeStatement } from "../../readings/channels";
+import { removeStatement } from "../../reading/channels";
 import { checkUsesGtids } from "../candidates";
 import {
   areThreadsStopped,
@@ -33,9 +33,9 @@ import { getCurrentValues } from "../semi-sync";
 import { buildReplicaStatement } from "../sql";
 import { buildMakeReadOnlyStep, buildRepointStep, buildSqlStep, declareIrreversible } from "../steps";
 import { warnOfPrivilegedWriters } from "../switchover";
-import { describeBackupLock } from "../../locks";
-import { hasNewOwnWrites, sortIdleFirst } from "../../pair";
-import { canSwitchToGtids, usesFilePositions } from "../../positions";
+import { describeBackupLock } from "../../model/locks";
+import { hasNewOwnWrites, sortIdleFirst } from "../../model/pair";
+import { canSwitchToGtids, usesFilePositions } from "../../model/positions";
 import { getGtidOptions } from "../log-start";
 import { checkCanResume, listResetStatements } from "../relay-log";
 

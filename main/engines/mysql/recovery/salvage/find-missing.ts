@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { PlanLookup } from "../../../api/recovery";
-import { countMissingTransactions, uniteGtids, type Gtids } from "../../gtid";
-import { findPositionedChannel, usesFilePositions } from "../../positions";
-import type { BinlogPosition } from "../../readings/channels";
+import { countMissingTransactions, uniteGtids, type Gtids } from "../../model/gtid";
+import { findPositionedChannel, usesFilePositions } from "../../model/positions";
+import type { BinlogPosition } from "../../reading/channels";
 import type { MysqlServer, MysqlSnapshot, RunningServer } from "../../snapshot";
 import { countExtraTransactions, findKnownGtids, getHeldGtids } from "../history";
 import { firstEventOffset } from "../log-start";

@@ -1,8 +1,8 @@
 import type { Condition, Step } from "../../../api/recovery";
-import { findPositionedChannel, formatPosition, usesFilePositions } from "../../positions";
-import { compareBinlogPositions } from "../../readings/channels";
+import { findPositionedChannel, formatPosition, usesFilePositions } from "../../model/positions";
+import { compareBinlogPositions } from "../../reading/channels";
 import { type RunningServer, listClusterChannels } from "../../snapshot";
-import { describeBackupLock } from "../../locks";
+import { describeBackupLock } from "../../model/locks";
 import { willApplyRelayLog } from "../candidates";
 import { conditions } from "../conditions";
 import { buildNewLogStep } from "../log-start";

@@ -2,9 +2,9 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import { ParseError, ValueUnavailableError, type Probe } from "../../../../remote/probe/probe";
 import type { Command } from "../../../../remote/ssh/access";
-import { normalizeGtids, type Gtids } from "../../gtid";
-import { formatPosition } from "../../positions";
-import type { BinlogPosition } from "../../readings/channels";
+import { normalizeGtids, type Gtids } from "../../model/gtid";
+import { formatPosition } from "../../model/positions";
+import type { BinlogPosition } from "../../reading/channels";
 import { isRunning, type MysqlServer } from "../../snapshot";
 import { buildProgramCommand } from "../host-files";
 import { firstEventOffset } from "../log-start";

@@ -3,8 +3,8 @@ import type { FindingGroup } from "../../../api/findings";
 import { serverFindings } from "../../../shared/findings";
 import { checkHostReachable } from "../../../shared/investigate/check-host";
 import { checkLogs } from "../../../shared/investigate/check-logs";
-import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
-import { checkCandidates, synchronousChecks, storeChecks } from "../diagnostics";
+import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../model/candidates";
+import { checkCandidates, synchronousChecks, storeChecks } from "./diagnostics";
 import {
   createMemberRule,
   listProbeResponseIds,
@@ -13,8 +13,8 @@ import {
   createSuspectedProblemRule,
 } from "./rule";
 import { listRespondingMembers, findSoleLeader, type PatroniSnapshot } from "../snapshot";
-import { isDcsDown, isDcsHealthCheckTrustworthy, assessDcsAvailability } from "../dcs";
-import { listFailoverCandidates } from "../safety";
+import { isDcsDown, isDcsHealthCheckTrustworthy, assessDcsAvailability } from "../model/dcs";
+import { listFailoverCandidates } from "../recovery/safety";
 
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;

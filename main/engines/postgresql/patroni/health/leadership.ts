@@ -2,9 +2,9 @@ import type { FindingCode } from "../../../../../contract/model/health";
 import type { FindingGroup } from "../../../api/findings";
 import { selectNamedIn } from "../../../shared/investigate/causes";
 import { checkLogs } from "../../../shared/investigate/check-logs";
-import { listStreamingChecks } from "../../server/investigate/checks";
-import { storeChecks, topology } from "../diagnostics";
-import { isOrderly } from "../parsers";
+import { listStreamingChecks } from "../../server/health/diagnostics/checks";
+import { storeChecks, topology } from "./diagnostics";
+import { isOrderly } from "../reading/parsers";
 import { createMessage } from "../../../../../contract/i18n/message";
 import {
   createMemberRule,
@@ -25,10 +25,10 @@ import {
   listWritableMembers,
   type PatroniSnapshot,
 } from "../snapshot";
-import { listSystemIdentifiers } from "../candidates";
-import { assessDcsAvailability } from "../dcs";
+import { listSystemIdentifiers } from "../model/candidates";
+import { assessDcsAvailability } from "../model/dcs";
 import { findMajorityValue } from "../../../shared/majority";
-import { describeDataFiles } from "../../server/data-files";
+import { describeDataFiles } from "../../server/reading/data-files";
 import { adviseOnTotalLoss } from "../../../shared/safety/total-loss";
 
 const leaderLossSymptoms: readonly FindingCode[] = [

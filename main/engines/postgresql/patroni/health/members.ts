@@ -1,11 +1,11 @@
 import type { FindingGroup } from "../../../api/findings";
 import { checkLogs } from "../../../shared/investigate/check-logs";
 import { checkDirectories } from "../../../shared/investigate/check-paths";
-import { describeStandbyFindings } from "../../server/findings";
-import { listStreamingChecks, listSlowLinkChecks } from "../../server/investigate/checks";
-import { checkHolder } from "../../server/investigate/sessions";
-import { checkStartAttempts, checkServerPort, checkServerExit, topology } from "../diagnostics";
-import { isOrderly, type MemberStatus } from "../parsers";
+import { describeStandbyFindings } from "../../server/health/findings";
+import { listStreamingChecks, listSlowLinkChecks } from "../../server/health/diagnostics/checks";
+import { checkHolder } from "../../server/health/diagnostics/sessions";
+import { checkStartAttempts, checkServerPort, checkServerExit, topology } from "./diagnostics";
+import { isOrderly, type MemberStatus } from "../reading/parsers";
 import type { EvidenceId } from "../../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { SuspectedProblem } from "../../../api/rules";

@@ -1,8 +1,8 @@
 import { type FindingGroup, prefixFindings } from "../../../api/findings";
 import { declareSlotFindings } from "../../server/health/slots";
 import { declareWorkloadFindings } from "../../server/health/workload";
-import { topology } from "../diagnostics";
-import { toPostgresqlServers } from "../postgresql-servers";
+import { topology } from "./diagnostics";
+import { toPostgresqlServers } from "../model/postgresql-servers";
 import type { PatroniSnapshot } from "../snapshot";
 
 /**

@@ -1,7 +1,7 @@
 import type { FindingGroup } from "../../../api/findings";
-import { describeStandbyFindings } from "../../server/findings";
-import { synchronousChecks, topology } from "../diagnostics";
-import { findReplicaSilence } from "../silent-replica";
+import { describeStandbyFindings } from "../../server/health/findings";
+import { synchronousChecks, topology } from "./diagnostics";
+import { findReplicaSilence } from "../model/silent-replica";
 import type { PatroniSnapshot } from "../snapshot";
 import { createMemberRule } from "./rule";
 

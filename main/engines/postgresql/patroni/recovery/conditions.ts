@@ -10,8 +10,8 @@ import {
   buildRolesUnchangedConditions,
   createProcessStateConditionChecks,
 } from "../../../shared/process/member-process";
-import { isSynchronousStandby, listSynchronousStandbys, checkMostAdvancedReplica } from "../candidates";
-import { assessDcsAvailability } from "../dcs";
+import { isSynchronousStandby, listSynchronousStandbys, checkMostAdvancedReplica } from "../model/candidates";
+import { assessDcsAvailability } from "../model/dcs";
 import {
   listRespondingMembers,
   isReplicaBeingCreated,
@@ -32,14 +32,14 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 import { createUnreadBlocker, hasReadingFailed } from "../../../shared/health/failed-readings";
-import { findReplicaSilence } from "../silent-replica";
+import { findReplicaSilence } from "../model/silent-replica";
 import { checkHasReceived } from "./replication-test";
 import { listPromotionBlockers } from "../../../shared/safety/takeover";
-import { patroniSafety } from "../safety/index";
-import { describeOutage, describeRivalry } from "../safety/leader-key";
+import { patroniSafety } from "./safety";
+import { describeOutage, describeRivalry } from "./safety/leader-key";
 import { checkLockIsFree, checkReplacedByLockHolder } from "../../../shared/safety/leader-lock";
-import { checkDataFiles } from "../../server/data-files";
-import { checkBlocksNobody } from "../../server/end-session";
+import { checkDataFiles } from "../../server/reading/data-files";
+import { checkBlocksNobody } from "../../server/recovery/end-session";
 import { checkNoLongStatement, type ClientConditionParams } from "../../server/activity/cancel-statements";
 
 /** The preconditions and postconditions used by Patroni recovery plans. */

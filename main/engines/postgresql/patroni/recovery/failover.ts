@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../../contract/i18n/message";
-import { listUnloggedTableWarnings } from "../../server/not-replicated";
+import { listUnloggedTableWarnings } from "../../server/recovery/not-replicated";
 import type { RecoveryAction } from "../../../api/recovery";
-import { listUnreachableWriters } from "../safety/leader-key";
-import { isSynchronousStandby, mayLoseQuorumAcknowledgedCommits } from "../candidates";
+import { listUnreachableWriters } from "./safety/leader-key";
+import { isSynchronousStandby, mayLoseQuorumAcknowledgedCommits } from "../model/candidates";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 import {
   listRestApiBlockers,
@@ -13,7 +13,7 @@ import {
 } from "./conditions";
 import { buildFailoverStep } from "./steps";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { listSuccessorWarnings } from "../safety/takeover";
+import { listSuccessorWarnings } from "./safety/takeover";
 import { mergePartialRecoveryPlans, stateEffect, stateEffectUnlessOff } from "../../../api/plan-parts";
 
 /**

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import type { EngineRebuild } from "../../../api/rebuild";
 import type { PlanLookup, Step } from "../../../api/recovery";
 import { listContainerBlockers, warnOfLostSlots } from "../../../shared/plans/rebuild-member";
-import { buildDataFilesScript, describeDataFiles, parseDataFiles } from "../../server/data-files";
+import { buildDataFilesScript, describeDataFiles, parseDataFiles } from "../../server/reading/data-files";
 import { listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { findMember, isPaused, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { conditions, listDcsOutageBlockers, listRestApiBlockers } from "./conditions";

@@ -3,8 +3,8 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import type { PlanLookup } from "../../../api/recovery";
 import { judgeConnections } from "../../../shared/connections/rule";
 import { tryOccasion } from "../../../shared/connections/try";
-import { listRefillBlockers } from "../../server/refill";
-import { buildTryCommand, listConnections } from "../safety/connections";
+import { listRefillBlockers } from "../../server/recovery/refill";
+import { buildTryCommand, listConnections } from "./safety/connections";
 import type { PatroniMember, PatroniSnapshot, RespondingMember } from "../snapshot";
 
 export function listCopyBlockers(

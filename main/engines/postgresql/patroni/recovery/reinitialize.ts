@@ -3,7 +3,7 @@ import { createWarning } from "../../../../../contract/model/warning";
 import type { RecoveryAction } from "../../../api/recovery";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
-import { listCloneSourceBlockers } from "../candidates";
+import { listCloneSourceBlockers } from "../model/candidates";
 import {
   listRestApiBlockers,
   listReplicaCreationBlockers,
@@ -16,7 +16,7 @@ import {
 import { listJustStartedBlockers } from "./just-started";
 import { listCopyBlockers } from "./refill";
 import { buildReinitializeStep } from "./steps";
-import { listFailoverCandidates } from "../safety/index";
+import { listFailoverCandidates } from "./safety";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 
 /**

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { parseSqlRows } from "../../../../remote/probe/parse/rows";
 import { ParseError } from "../../../../remote/probe/probe";
 import type { RecoveryStepCommand, Step, StepResult } from "../../../api/recovery";
-import { parseMemberStatus } from "../parsers";
+import { parseMemberStatus } from "../reading/parsers";
 import { buildPostgresLogin, buildRestRequest } from "../settings";
 import { findMember, findSoleLeader, getWalPosition, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 

@@ -23,9 +23,9 @@ import {
   listLastSyncStandbyWarnings,
 } from "./conditions";
 import { patroniStartStopStepBuilders } from "./steps";
-import { assessStartBeforeLeader, describeStart } from "../safety/start";
+import { assessStartBeforeLeader, describeStart } from "./safety/start";
 import { createRestartAction } from "../../../shared/plans/restart-action";
-import { listConfigurationBlockers } from "../../server/configuration";
+import { listConfigurationBlockers } from "../../server/reading/configuration";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { buildKillSteps, listUnmanagedWriters } from "./fence";

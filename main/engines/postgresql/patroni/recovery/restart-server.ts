@@ -14,8 +14,8 @@ import {
 } from "./conditions";
 import { buildRestartServerStep } from "./steps";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
-import { listConfigurationBlockers } from "../../server/configuration";
-import { listServerStartChecks } from "../safety/start";
+import { listConfigurationBlockers } from "../../server/reading/configuration";
+import { listServerStartChecks } from "./safety/start";
 
 /**
  * Restarts PostgreSQL on one member through Patroni, for example to apply a pending restart. The member keeps its role.

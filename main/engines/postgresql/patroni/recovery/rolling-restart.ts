@@ -5,7 +5,7 @@ import {
   planHandovers,
   planRollingRestartPerMember,
 } from "../../../shared/plans/rolling-restart";
-import { isSynchronousStandby } from "../candidates";
+import { isSynchronousStandby } from "../model/candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartPatroni } from "./restart-patroni";
@@ -13,7 +13,7 @@ import { restartPostgresAction } from "./restart-server";
 import { patroniStartStopStepBuilders } from "./steps";
 import { switchoverAction } from "./switchover";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
-import { patroniSafety } from "../safety/index";
+import { patroniSafety } from "./safety";
 
 /** Restarts PostgreSQL on each member in turn, with the leader last. */
 export const postgresRollingRestartAction = createRollingRestartAction<PatroniSnapshot>({

@@ -1,11 +1,11 @@
 import { createStartClusterAction, planSingleStart } from "../../../shared/start/cold-start/start-cluster";
-import { formatWalPosition, readStoredData } from "../../server/stored-position";
-import { patroniSafety } from "../safety";
+import { formatWalPosition, readStoredData } from "../../server/model/stored-position";
+import { patroniSafety } from "./safety";
 import { findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { restartPatroni } from "./restart-patroni";
 import { patroniStartStopStepBuilders } from "./steps";
-import { describeDataFiles } from "../../server/data-files";
+import { describeDataFiles } from "../../server/reading/data-files";
 
 const crashRecoveryMs = 600_000;
 

@@ -5,7 +5,7 @@ import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicationTestStep, walPositionPlaceholder } from "./replication-test";
-import { listServerStartChecks } from "../safety/start";
+import { listServerStartChecks } from "./safety/start";
 
 /**
  * The timeout for a switchover or failover request. Patroni 3.0 waits for the result for up to 20 seconds, or twice

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
-import { listLogicalSlotWarnings, assessUnloggedRows } from "../../server/not-replicated";
+import { listLogicalSlotWarnings, assessUnloggedRows } from "../../server/recovery/not-replicated";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import {
   findSoleLeader,
@@ -21,9 +21,9 @@ import {
 import { buildSwitchoverSteps } from "./steps";
 import { createUnreadBlocker } from "../../../shared/health/failed-readings";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { listConfigurationBlockers } from "../../server/configuration";
-import { listSuccessorWarnings } from "../safety/takeover";
-import { isSynchronousStandby } from "../candidates";
+import { listConfigurationBlockers } from "../../server/reading/configuration";
+import { listSuccessorWarnings } from "./safety/takeover";
+import { isSynchronousStandby } from "../model/candidates";
 
 /**
  * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The old leader shuts down

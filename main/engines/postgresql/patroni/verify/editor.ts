@@ -9,9 +9,9 @@ import {
   type SettingKey,
   type SettingState,
 } from "../../../shared/settings/api";
-import { commonEditorRules } from "../../server/settings/rules";
-import { readParameter } from "../../server/settings/parameter";
-import { parseResponseBody } from "../parsers";
+import { commonEditorRules } from "../../server/verify/settings/rules";
+import { readParameter } from "../../server/verify/settings/parameter";
+import { parseResponseBody } from "../reading/parsers";
 import { listRestApiBlockers } from "../recovery/conditions";
 import { buildPostgresLogin, buildRestRequest } from "../settings";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";

@@ -10,8 +10,8 @@ import {
   notApplicable,
   type Selected,
 } from "../../../shared/views/metric-values";
-import { computeCacheHitRatio } from "../../server/blocks";
-import type { ServerState } from "../server";
+import { computeCacheHitRatio } from "../../server/reading/blocks";
+import type { ServerState } from "../reading/server";
 import {
   getLagBytes,
   getReplayLagBytes,

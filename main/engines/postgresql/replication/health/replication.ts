@@ -2,14 +2,14 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem, ConfirmedOrSuspectedProblem } from "../../../api/rules";
 import { checkDirectories } from "../../../shared/investigate/check-paths";
-import { describeStandbyFindings } from "../../server/findings";
-import { listSlowLinkChecks, selectStandbys } from "../../server/investigate/checks";
-import { checkHolder } from "../../server/investigate/sessions";
-import { checkUpstreamLink } from "../../server/investigate/streaming";
-import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
-import { streamingChecks, topology } from "../diagnostics";
-import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
-import { checkSynchronousStandbys } from "../investigate-commits";
+import { describeStandbyFindings } from "../../server/health/findings";
+import { listSlowLinkChecks, selectStandbys } from "../../server/health/diagnostics/checks";
+import { checkHolder } from "../../server/health/diagnostics/sessions";
+import { checkUpstreamLink } from "../../server/health/diagnostics/streaming";
+import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../model/commits";
+import { streamingChecks, topology } from "./diagnostics";
+import { listStandbysOfClonedPrimary } from "../model/history/system-identifiers";
+import { checkSynchronousStandbys } from "./diagnostics/commits";
 import {
   isLogShippingStandby,
   isDelayedStandby,
@@ -25,7 +25,7 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { toAffectedMember } from "./subjects";
-import { measureOverdueReplayMs } from "../../server/replay-lag";
+import { measureOverdueReplayMs } from "../../server/model/replay-lag";
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
 export const replicationFindings = {

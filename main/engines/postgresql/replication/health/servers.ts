@@ -15,9 +15,9 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { findSystemIdMismatches } from "../history/system-identifiers";
+import { findSystemIdMismatches } from "../model/history/system-identifiers";
 import { wholeClusterResource, applyCheckToEveryServer, toAffectedMember } from "./subjects";
-import { describeDataFiles } from "../../server/data-files";
+import { describeDataFiles } from "../../server/reading/data-files";
 import { adviseOnTotalLoss } from "../../../shared/safety/total-loss";
 
 const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>

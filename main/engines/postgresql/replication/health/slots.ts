@@ -1,9 +1,9 @@
 import { type FindingGroup, prefixFindings } from "../../../api/findings";
 import { createReplicationSlotProblemDetector, declareSlotFindings } from "../../server/health/slots";
-import { topology } from "../diagnostics";
+import { topology } from "./diagnostics";
 import { listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { listServersForHealthRules } from "./subjects";
-import { isSlotFromFormerPrimary } from "../server-lookup";
+import { isSlotFromFormerPrimary } from "../model/server-lookup";
 
 /** Health rules for the WAL that replication slots retain and the disk space that remains. */
 export const replicationSlotFindings = {

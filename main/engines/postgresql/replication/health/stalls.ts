@@ -1,8 +1,8 @@
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
-import { describeStandbyFindings } from "../../server/findings";
-import { topology } from "../diagnostics";
-import { findStandbySilence } from "../silent-standby";
+import { describeStandbyFindings } from "../../server/health/findings";
+import { topology } from "./diagnostics";
+import { findStandbySilence } from "../model/silent-standby";
 import { findSolePrimary, listStandbys, findUpstreamServer, type PostgresClusterSnapshot } from "../snapshot";
 import { toAffectedMember } from "./subjects";
 

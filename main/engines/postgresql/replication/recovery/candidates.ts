@@ -9,7 +9,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { compareTimelines } from "../history/timelines";
+import { compareTimelines } from "../model/history/timelines";
 
 /**
  * Returns true if the standby's WAL replay is paused or has an apply delay. Such a standby is never promoted

@@ -9,7 +9,7 @@ import {
   buildRolesUnchangedConditions,
   createProcessStateConditionChecks,
 } from "../../../shared/process/member-process";
-import type { StartupBlocker } from "../readings/on-disk";
+import type { StartupBlocker } from "../reading/on-disk";
 import {
   isDelayedStandby,
   isReplayPaused,
@@ -20,7 +20,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
+import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../model/commits";
 import { checkPrimaryNotReplaced } from "./replacement-checks";
 import {
   type PreparedNameParams,
@@ -28,7 +28,7 @@ import {
   checkIsPrepared,
   checkNotPrepared,
 } from "./prepared-checks";
-import { findServer, getServerState, findSlot } from "../server-lookup";
+import { findServer, getServerState, findSlot } from "../model/server-lookup";
 import {
   checkIsPrimary,
   checkIsStandby,
@@ -45,9 +45,9 @@ import {
   checkReceivedAllWal,
   checkMostAdvancedStandby,
 } from "./replication-checks";
-import { repmgrChecks } from "../repmgr/checks";
-import { checkDataFiles } from "../../server/data-files";
-import { checkBlocksNobody } from "../../server/end-session";
+import { repmgrChecks } from "./repmgr/checks";
+import { checkDataFiles } from "../../server/reading/data-files";
+import { checkBlocksNobody } from "../../server/recovery/end-session";
 import { checkNoLongStatement, type ClientConditionParams } from "../../server/activity/cancel-statements";
 
 interface TimelineParams {

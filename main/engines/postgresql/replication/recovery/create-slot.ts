@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { findSlot } from "../server-lookup";
+import { findSlot } from "../model/server-lookup";
 import {
   findSolePrimary,
   findUpstreamServer,

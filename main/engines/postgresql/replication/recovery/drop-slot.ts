@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction, Step } from "../../../api/recovery";
-import type { ReplicationSlot } from "../../server/probes";
+import type { ReplicationSlot } from "../../server/reading/probes";
 import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, buildPreStopCheckpointStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
-import { findSlot, getConfiguredSlot, isSlotFromFormerPrimary } from "../server-lookup";
+import { findSlot, getConfiguredSlot, isSlotFromFormerPrimary } from "../model/server-lookup";
 import { mergePartialRecoveryPlans, stateLostProtection } from "../../../api/plan-parts";
 
 /**

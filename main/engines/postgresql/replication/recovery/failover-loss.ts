@@ -2,21 +2,21 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
-import { waitsForStandbys } from "../../server/parameters";
-import type { ServerSetup } from "../../server/successor";
+import { waitsForStandbys } from "../../server/reading/parameters";
+import type { ServerSetup } from "../../server/model/successor";
 import { assessMissingWrites, attributeToLeader } from "../../../shared/safety/leader-replacement";
 import { warnAboutUnreachableReplicas } from "../../../shared/safety/unreadable-replicas";
-import { parseSynchronousStandbyNames } from "../commits";
-import { compareTimelines, findTimeline } from "../history/timelines";
-import { findDurabilityDoubt } from "../safety/stranded-writes";
-import { lookUpSetup } from "../readings/stored-setup";
+import { parseSynchronousStandbyNames } from "../model/commits";
+import { compareTimelines, findTimeline } from "../model/history/timelines";
+import { findDurabilityDoubt } from "./safety/stranded-writes";
+import { lookUpSetup } from "../reading/stored-setup";
 import {
   type PostgresClusterSnapshot,
   type PostgresServerSnapshot,
   getReceivedWalPosition,
   listStandbys,
 } from "../snapshot";
-import { getStandbyApplicationName } from "../standby-names";
+import { getStandbyApplicationName } from "../model/standby-names";
 import { isPausedOrDelayed, listStandbysAheadOfTarget } from "./candidates";
 import { joinServerNames } from "./lost-primary";
 import { findSyncStandbyNames } from "./synchronous";

@@ -11,11 +11,11 @@ import {
   listOtherPossiblePrimaries,
   wouldStartAsPrimary,
 } from "./lost-primary";
-import { getStandbyApplicationName } from "../standby-names";
-import { compareTimelines, findNewestKnownTimeline } from "../history/timelines";
+import { getStandbyApplicationName } from "../model/standby-names";
+import { compareTimelines, findNewestKnownTimeline } from "../model/history/timelines";
 import { isPausedOrDelayed, listStandbysAheadOfTarget } from "./candidates";
 import { planStandbyRepoint } from "./promotion";
-import { listUnloggedTableWarnings } from "../../server/not-replicated";
+import { listUnloggedTableWarnings } from "../../server/recovery/not-replicated";
 import { planDisableSyncReplication } from "./synchronous";
 import { buildPreventStartupCommands, buildDisableFailedPrimaryStep } from "./fencing/start-lock";
 import { buildStopHungServerStep } from "./steps";
@@ -26,13 +26,13 @@ import { assessOtherManagers } from "./other-managers";
 import { assessPromotion } from "../../../shared/safety/takeover";
 import { buildPromoteStep } from "./promote-step";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { describeTakeoverGroup, listFollowerSetups } from "../safety/takeover";
+import { describeTakeoverGroup, listFollowerSetups } from "./safety/takeover";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
-import { listComparisonWarnings } from "../../server/successor";
-import { listNeedlessForceBlockers } from "../safety/outage";
-import { lookUpSetup } from "../readings/stored-setup";
+import { listComparisonWarnings } from "../../server/model/successor";
+import { listNeedlessForceBlockers } from "./safety/outage";
+import { lookUpSetup } from "../reading/stored-setup";
 import { attributeToLeader, planForUnreachableMembers } from "../../../shared/safety/leader-replacement";
-import { postgresqlSafety } from "../safety/index";
+import { postgresqlSafety } from "./safety";
 import { buildFollowerCopySteps } from "./salvage/plan";
 import { lookUpUnsentWal } from "./salvage/unsent-wal";
 import { listCutOffFollowers } from "../../../shared/connections/try";

@@ -7,8 +7,8 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { isSilenceProved } from "../../../shared/canary/silence";
-import { findTimeline } from "../history/timelines";
-import { isMajorVersionBelow } from "../versions";
+import { findTimeline } from "../model/history/timelines";
+import { isMajorVersionBelow } from "../reading/versions";
 import { mayBePrimary } from "./role-checks";
 
 export function isServerDown({ memberState }: PostgresServerSnapshot): boolean {

@@ -1,6 +1,6 @@
 import type { PartialRecoveryPlan } from "../../../api/plan-parts";
 import { assessHaManagers } from "../../../shared/safety/other-managers";
-import { findRepmgrCluster, findRepmgrNode, getRepmgrState } from "../repmgr/records";
+import { findRepmgrCluster, findRepmgrNode, getRepmgrState } from "./repmgr/records";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../snapshot";
 
 /** `promoted` is the standby that the plan promotes. Such a plan pauses repmgrd itself, if repmgr knows that standby. */

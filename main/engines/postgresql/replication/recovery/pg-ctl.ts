@@ -10,7 +10,7 @@ import {
 import { parseServiceControl, type ServiceControl } from "../../../shared/control/service-control";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
-import { buildCommandAsPostgresUser, isInContainer } from "../tools";
+import { buildCommandAsPostgresUser, isInContainer } from "../reading/tools";
 
 /**
  * A shell script that starts a server with pg_ctl, reusing the options in postmaster.opts. It reads that file on the

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { MemberConditionParams } from "../../../shared/plans/conditions";
-import type { PreparedTransaction } from "../../server/probes";
+import type { PreparedTransaction } from "../../server/reading/probes";
 import type { PostgresClusterSnapshot } from "../snapshot";
-import { findServer } from "../server-lookup";
+import { findServer } from "../model/server-lookup";
 
 export interface PreparedNameParams extends MemberConditionParams {
   readonly gid: string;

@@ -9,12 +9,12 @@ import {
 } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./rejoining/follow";
-import { hasReadableConninfo } from "../server-lookup";
+import { hasReadableConninfo } from "../model/server-lookup";
 import { conditions } from "./conditions";
 import { isCascadingStandby } from "./lost-primary";
 import { buildCheckpointStep, planStandbySlotCreation } from "./steps";
-import { isMajorVersionBelow } from "../versions";
-import { listKnownConfigurationErrors } from "../../server/configuration";
+import { isMajorVersionBelow } from "../reading/versions";
+import { listKnownConfigurationErrors } from "../../server/reading/configuration";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   /** The standbys that the steps point at the new primary. */

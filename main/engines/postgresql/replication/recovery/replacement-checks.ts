@@ -9,8 +9,8 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { compareTimelines } from "../history/timelines";
-import { isMajorVersionBelow } from "../versions";
+import { compareTimelines } from "../model/history/timelines";
+import { isMajorVersionBelow } from "../reading/versions";
 
 /** A generous upper bound for the size of a checkpoint record, which is a few hundred bytes plus a page header. */
 export const maxCheckpointRecordBytes = 1 << 20;

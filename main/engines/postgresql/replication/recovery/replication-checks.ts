@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import { doesPromotionResumeReplay } from "../../server/probes";
+import { doesPromotionResumeReplay } from "../../server/reading/probes";
 import {
   isReplayPaused,
   isStreamingFrom,
@@ -9,11 +9,11 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checkSameSystemId } from "../history/system-identifiers";
-import { compareTimelines } from "../history/timelines";
+import { checkSameSystemId } from "../model/history/system-identifiers";
+import { compareTimelines } from "../model/history/timelines";
 import { isPausedOrDelayed } from "./candidates";
 import { maxCheckpointRecordBytes } from "./replacement-checks";
-import { findServer } from "../server-lookup";
+import { findServer } from "../model/server-lookup";
 
 export function checkStreamsFrom(now: PostgresClusterSnapshot, member: string, primaryMember: string): Message | null {
   const primary = findServer(now, primaryMember)?.memberState;

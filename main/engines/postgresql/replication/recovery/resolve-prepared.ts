@@ -1,6 +1,6 @@
 import { createMessage, type MessageCode } from "../../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../../api/recovery";
-import type { PreparedTransaction } from "../../server/probes";
+import type { PreparedTransaction } from "../../server/reading/probes";
 import { buildPostgresLogin } from "../settings";
 import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";

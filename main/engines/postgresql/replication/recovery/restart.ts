@@ -12,7 +12,7 @@ import {
 } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkNoOtherReachablePrimary } from "./role-checks";
-import { getStandbyApplicationName } from "../standby-names";
+import { getStandbyApplicationName } from "../model/standby-names";
 import { isPausedOrDelayed } from "./candidates";
 import { listStartBlockers } from "./rejoining/join-context";
 import {

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { listPrimaries, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
-import { findServer } from "../server-lookup";
+import { findServer } from "../model/server-lookup";
 
 export function checkIsPrimary(snapshot: PostgresClusterSnapshot, member: string): Message | null {
   return findServer(snapshot, member)?.memberState.kind === "primary"

@@ -1,6 +1,6 @@
 import { createWarning } from "../../../../../contract/model/warning";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../../shared/plans/rolling-restart";
-import { getSyncStandbyCommitRequirement } from "../commits";
+import { getSyncStandbyCommitRequirement } from "../model/commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";

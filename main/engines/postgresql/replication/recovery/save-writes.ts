@@ -1,5 +1,5 @@
 import { defineSaveWritesAction } from "../../../shared/plans/save-writes";
-import { describeStrandedWrites, listCopies } from "../safety/stranded-writes";
+import { describeStrandedWrites, listCopies } from "./safety/stranded-writes";
 import {
   findSolePrimary,
   hasStandbySignalFile,

@@ -3,7 +3,7 @@ import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import type { RecoveryAction, Step } from "../../../api/recovery";
 import { warnOfFailedCheck } from "../../../shared/safety/failed-check";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../snapshot";
-import { isMajorVersionBelow } from "../versions";
+import { isMajorVersionBelow } from "../reading/versions";
 
 /** Makes every plan that creates a replication slot say so if nothing limits the WAL that the slot retains. */
 export function warnOfUnlimitedSlots(

@@ -10,14 +10,14 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { getStandbyApplicationName } from "../standby-names";
+import { getStandbyApplicationName } from "../model/standby-names";
 import { isPausedOrDelayed } from "./candidates";
 import { listStandbyReplicatingPostconditions } from "./rejoining/follow";
 import { listStartBlockers, listFileAccessBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
 import { assessUnmonitoredSlotRisk } from "./unknown-slots";
-import { compareTimelines } from "../history/timelines";
+import { compareTimelines } from "../model/history/timelines";
 import { findEvidenceOfLaterPromotion, hasNoData } from "./replacement-checks";
 import { buildPreventStartupCommands } from "./fencing/start-lock";
 import { buildStartStep } from "./steps";

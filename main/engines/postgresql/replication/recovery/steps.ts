@@ -11,9 +11,9 @@ import { createServiceControlStepCommand } from "../../../shared/control/service
 import { parseServiceControl } from "../../../shared/control/service-control";
 import { buildPostgresLogin } from "../settings";
 import { findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
-import { buildCommandAsPostgresUser } from "../tools";
+import { buildCommandAsPostgresUser } from "../reading/tools";
 import { conditions } from "./conditions";
-import { findSlot, getConfiguredSlot } from "../server-lookup";
+import { findSlot, getConfiguredSlot } from "../model/server-lookup";
 import { buildPgCtlCommand, buildPostgresStartCommand, buildPostgresStopCommand } from "./pg-ctl";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { buildWrongRoleStop } from "../../../shared/start/next-start/wrong-role";

@@ -6,20 +6,20 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { hasReadableConninfo } from "../server-lookup";
+import { hasReadableConninfo } from "../model/server-lookup";
 import { checkNoLaterTimeline, checkNoPendingPromotion } from "./role-checks";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkReceiveLag, checkReplayLag } from "./replication-checks";
 import { listFileAccessBlockers, listStartBlockers } from "./rejoining/join-context";
 import { chooseStandbyIdentity } from "./rejoining/standby-identity";
-import { getStandbyApplicationName } from "../standby-names";
+import { getStandbyApplicationName } from "../model/standby-names";
 import {
   listStandbyReplicatingPostconditions,
   buildConfigureStandbyStep,
   buildSettingsSavedMarker,
 } from "./rejoining/follow";
 import { planStandbyRepoint, listDelayedStandbyWarnings, markIndependent } from "./promotion";
-import { listLogicalSlotWarnings, assessUnloggedRows } from "../../server/not-replicated";
+import { listLogicalSlotWarnings, assessUnloggedRows } from "../../server/recovery/not-replicated";
 import { findSyncStandbyShortage } from "./synchronous";
 import { buildUpstreamConnection } from "./rejoining/upstream";
 import {
@@ -34,8 +34,8 @@ import { createUnreadBlocker, hasReadingFailed } from "../../../shared/health/fa
 import { assessOtherManagers } from "./other-managers";
 import { buildPromoteStep } from "./promote-step";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { listComparisonWarnings } from "../../server/successor";
-import { listFollowerSetups } from "../safety/takeover";
+import { listComparisonWarnings } from "../../server/model/successor";
+import { listFollowerSetups } from "./safety/takeover";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 
 /**

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../../api/recovery";
-import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredStandbyCount } from "../commits";
+import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredStandbyCount } from "../model/commits";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";

@@ -3,10 +3,10 @@ import type { PlanLookup, PlannedSteps } from "../../../api/recovery";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { getSlotName } from "./steps";
 import { stateEffect } from "../../../api/plan-parts";
-import { getConfiguredSlot } from "../server-lookup";
+import { getConfiguredSlot } from "../model/server-lookup";
 import { ParseError, type Probe } from "../../../../remote/probe/probe";
 import { loadScript } from "../../../../remote/ssh/script";
-import { buildCommandAsPostgresUser } from "../tools";
+import { buildCommandAsPostgresUser } from "../reading/tools";
 
 const logicalSlotsScript = loadScript(new URL("./logical-slots.sh", import.meta.url));
 

@@ -4,19 +4,19 @@ import type { RecoveryStepCommand } from "../../../api/recovery";
 import { buildRewriteFileArgv } from "../../../shared/plans/rewrite-file";
 import type { EditedServer, SavedEntries, SettingEditor } from "../../../shared/settings/api";
 import { replaceLinesProgram } from "../../../shared/settings/replace-lines";
-import { commonEditorRules } from "../../server/settings/rules";
+import { commonEditorRules } from "../../server/verify/settings/rules";
 import {
   quotedListPattern,
   quoteLiteral,
   readParameter,
   splitList,
   type Parameter,
-} from "../../server/settings/parameter";
+} from "../../server/verify/settings/parameter";
 import { listPatroniBlockers } from "../recovery/patroni-guard";
 import { buildSqlCall } from "../recovery/steps";
 import { buildPostgresLogin } from "../settings";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../snapshot";
-import { buildCommandAsPostgresUser, translateContainerPathToHost } from "../tools";
+import { buildCommandAsPostgresUser, translateContainerPathToHost } from "../reading/tools";
 
 export const postgresqlEditor: SettingEditor<PostgresClusterSnapshot> = {
   ...commonEditorRules,

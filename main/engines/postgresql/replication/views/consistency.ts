@@ -9,9 +9,9 @@ import { buildDetailTable } from "../../../shared/views/detail-table";
 import { extractMetric, createMissingMetric } from "../../../shared/views/metric-values";
 import { checkMembersAgreeOnValue } from "../../../shared/views/member-agreement";
 import { getLagBytesMetric, getLagTimeMetric } from "./metrics";
-import type { ReplicationSlot } from "../../server/probes";
-import { forecastDiskFull, estimateMsUntilSlotInvalidated, detectUnboundedSlotGrowth } from "../../server/slots";
-import type { ServerState } from "../readings/probes";
+import type { ReplicationSlot } from "../../server/reading/probes";
+import { forecastDiskFull, estimateMsUntilSlotInvalidated, detectUnboundedSlotGrowth } from "../../server/model/slots";
+import type { ServerState } from "../reading/probes";
 import {
   hasStandbySignalFile,
   listPrimaries,

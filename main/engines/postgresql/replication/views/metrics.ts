@@ -3,9 +3,9 @@ import type { ObservedMetric } from "../../../../../contract/model/metric";
 import { anomalyThresholds } from "../../../shared/health/anomaly-thresholds";
 import { createSource, type MetricTable } from "../../../shared/views/metric-table";
 import { extractMetric, getMetricNumber, notApplicable, type Selected } from "../../../shared/views/metric-values";
-import { computeCacheHitRatio } from "../../server/blocks";
-import { formatVersion } from "../../server/version-number";
-import type { SessionActivity } from "../readings/probes";
+import { computeCacheHitRatio } from "../../server/reading/blocks";
+import { formatVersion } from "../../server/reading/version-number";
+import type { SessionActivity } from "../reading/probes";
 import {
   findSolePrimary,
   findUpstreamServer,

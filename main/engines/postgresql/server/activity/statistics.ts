@@ -2,7 +2,7 @@
 import { parseSqlRows } from "../../../../remote/probe/parse/rows";
 import type { Probe } from "../../../../remote/probe/probe";
 import type { StatisticsReader, TableStatistics } from "../../../shared/load/table-statistics";
-import type { PostgresTopology } from "../investigate/server";
+import type { PostgresTopology } from "../health/diagnostics/server";
 import { isClientSql } from "./sessions";
 
 /** A sampled statement does not name its database, so those with the busiest clients are searched. */

@@ -1,8 +1,8 @@
 // Detects WAL archiving that fails, falls behind or has ended.
 import type { Evidence } from "../../../../../contract/model/metric";
 import type { PostgresqlEngineId } from "../messages";
-import { isSetUpToArchive } from "../parameters";
-import type { ArchivingStatus, UnarchivedFile } from "../probes";
+import { isSetUpToArchive } from "../reading/parameters";
+import type { ArchivingStatus, UnarchivedFile } from "../reading/probes";
 import type { PostgresqlServer, PartialDetection } from "./common";
 
 const mebibyte = 1 << 20;

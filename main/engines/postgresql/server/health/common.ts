@@ -2,14 +2,14 @@ import type { Evidence } from "../../../../../contract/model/metric";
 import type { Reading } from "../../../../remote/probe/probe";
 import { isLockTableFull } from "../../../../remote/probe/wire-error";
 import type { DetectedProblem } from "../../../api/rules";
-import type { HbaRule } from "../hba-rules";
-import type { PostgresqlHealthStats } from "../health-indicators";
-import type { LockQueue } from "../lock-queues";
-import type { ServerParameters } from "../parameters";
-import type { PreparedTransaction, ArchivingStatus, UnarchivedFile } from "../probes";
-import type { StaleLogin } from "../replication-login";
-import type { ReplicationSlotDiskUsage } from "../slots";
-import type { ServerSetup } from "../successor";
+import type { HbaRule } from "../reading/hba-rules";
+import type { PostgresqlHealthStats } from "../reading/health-indicators";
+import type { LockQueue } from "../reading/lock-queues";
+import type { ServerParameters } from "../reading/parameters";
+import type { PreparedTransaction, ArchivingStatus, UnarchivedFile } from "../reading/probes";
+import type { StaleLogin } from "../reading/replication-login";
+import type { ReplicationSlotDiskUsage } from "../model/slots";
+import type { ServerSetup } from "../model/successor";
 
 /**
  * The data about one PostgreSQL server that the shared health rules evaluate. Both the PostgreSQL and Patroni engines

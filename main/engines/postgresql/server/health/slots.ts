@@ -1,11 +1,11 @@
 import type { FindingCode } from "../../../../../contract/model/health";
 import type { SharedFindings } from "../../../api/findings";
 import type { DetectedProblem, ConfirmedOrSuspectedProblem } from "../../../api/rules";
-import type { PostgresTopology } from "../investigate/server";
+import type { PostgresTopology } from "./diagnostics/server";
 import type { PostgresqlEngineId } from "../messages";
 import type messages from "../messages.en.json";
-import type { ReplicationSlot } from "../probes";
-import { estimateMsUntilSlotInvalidated, forecastDiskFull, detectUnboundedSlotGrowth } from "../slots";
+import type { ReplicationSlot } from "../reading/probes";
+import { estimateMsUntilSlotInvalidated, forecastDiskFull, detectUnboundedSlotGrowth } from "../model/slots";
 import type { ServerSelector, PostgresqlServer, PartialDetection } from "./common";
 
 const slotTimeLeftWatchMs = 24 * 60 * 60_000;

@@ -4,12 +4,12 @@ import type { SharedFindings } from "../../../api/findings";
 import type { FindingRule, DetectedProblem } from "../../../api/rules";
 import { checkLogs } from "../../../shared/investigate/check-logs";
 import { checkDirectories } from "../../../shared/investigate/check-paths";
-import { checkArchiver } from "../investigate/archiving";
-import type { PostgresTopology } from "../investigate/server";
-import { checkConnectionHolders, checkLockHolder, checkHolder } from "../investigate/sessions";
+import { checkArchiver } from "./diagnostics/archiving";
+import type { PostgresTopology } from "./diagnostics/server";
+import { checkConnectionHolders, checkLockHolder, checkHolder } from "./diagnostics/sessions";
 import type { PostgresqlEngineId } from "../messages";
 import type messages from "../messages.en.json";
-import { describeStaleLogin } from "../stale-logins";
+import { describeStaleLogin } from "../model/stale-logins";
 import { detectEndedArchiving, detectArchivingFailure, detectArchivingBacklog } from "./archiving";
 import { type PostgresqlServer, type ServerSelector, type PartialDetection, isOutOfConnections } from "./common";
 

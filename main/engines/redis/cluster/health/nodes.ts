@@ -1,10 +1,10 @@
 // The findings about the nodes' membership, and what their peers say of them.
 import type { FindingGroup } from "../../../api/findings";
 import { createProbeFailureRule } from "../../../shared/health/member-rule";
-import { describeMemberFindings } from "../../server/findings";
-import { toAffectedMember } from "../../server/health";
-import { joinMemberNames } from "../../server/server";
-import { busChecks, topology } from "../diagnostics";
+import { describeMemberFindings } from "../../server/health/findings";
+import { toAffectedMember } from "../../server/health/servers";
+import { joinMemberNames } from "../../server/model/server";
+import { busChecks, topology } from "./diagnostics";
 import {
   getNodeName,
   type ClusterSnapshot,
@@ -13,7 +13,7 @@ import {
   type ClusterNode,
   findNodeById,
 } from "../snapshot";
-import type { ClusterNodesEntry } from "../topology";
+import type { ClusterNodesEntry } from "../model/topology";
 import { reportsClusterDown, listClusterStateResponseIds, type RedisClusterRule } from "./views";
 
 /**

@@ -2,12 +2,12 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { getMetricNumber } from "../../../shared/views/metric-values";
-import { describeMemberFindings } from "../../server/findings";
-import { isFullSyncInProgress, buildLinkDownMessageParams, toAffectedMember } from "../../server/health";
-import { detectReplicaLag } from "../../server/replica-health";
-import { getReplicationInfo } from "../../server/server";
-import { topology } from "../diagnostics";
-import { getClusterReplicaLagMetric } from "../metrics";
+import { describeMemberFindings } from "../../server/health/findings";
+import { isFullSyncInProgress, buildLinkDownMessageParams, toAffectedMember } from "../../server/health/servers";
+import { detectReplicaLag } from "../../server/health/replicas";
+import { getReplicationInfo } from "../../server/model/server";
+import { topology } from "./diagnostics";
+import { getClusterReplicaLagMetric } from "../views/metrics";
 import {
   hasNoFailoverFlag,
   isReplicaStateUnknown,
@@ -16,8 +16,8 @@ import {
   findNodeById,
   type ClusterSnapshot,
 } from "../snapshot";
-import { formatSlotRanges } from "../topology";
-import { canAutoFailOver, isPromotableReplica } from "../safety";
+import { formatSlotRanges } from "../model/topology";
+import { canAutoFailOver, isPromotableReplica } from "../recovery/safety";
 import { listShardResponseIds } from "./shards";
 import { wholeClusterResource, listClusterStateResponseIds } from "./views";
 

@@ -2,8 +2,8 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { isLostToPeers } from "../../../shared/network/peer-links";
-import { listServerProbeResultIds, isServerDown, isServerStateUnknown } from "../../server/server";
-import { busChecks } from "../diagnostics";
+import { listServerProbeResultIds, isServerDown, isServerStateUnknown } from "../../server/model/server";
+import { busChecks } from "./diagnostics";
 import {
   listSlotOwningMasters,
   getNodeName,
@@ -15,7 +15,7 @@ import {
   type Shard,
   hasLostAddress,
 } from "../snapshot";
-import { countSlots, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry } from "../topology";
+import { countSlots, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry } from "../model/topology";
 import { wholeClusterResource, listClusterStateResponseIds, reportsClusterDown } from "./views";
 
 function isMasterHostLost(snapshot: ClusterSnapshot, { master }: Shard): boolean {

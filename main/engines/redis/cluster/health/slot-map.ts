@@ -2,7 +2,7 @@
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { isLoopback } from "../../../shared/network/loopback";
-import { toAffectedMember } from "../../server/health";
+import { toAffectedMember } from "../../server/health/servers";
 import { type ClusterSnapshot, getNodeName, getNodeNameById } from "../snapshot";
 import { formatSlotLayout, wholeClusterResource } from "./views";
 

@@ -2,10 +2,10 @@ import type { AffectedResource } from "../../../../../contract/model/health";
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { FindingGroup } from "../../../api/findings";
 import type { FindingRule } from "../../../api/rules";
-import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../server/server";
-import { busChecks } from "../diagnostics";
+import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../server/model/server";
+import { busChecks } from "./diagnostics";
 import { findSlotConflicts, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { formatSlotRanges, type ClusterNodesEntry } from "../topology";
+import { formatSlotRanges, type ClusterNodesEntry } from "../model/topology";
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 

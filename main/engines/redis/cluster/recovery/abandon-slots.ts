@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../../shared/process/member-process";
-import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/server";
+import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
 import { stateEffect } from "../../../api/plan-parts";
 import { isShardMasterDown } from "../health/shards";
@@ -12,7 +12,7 @@ import {
   type ClusterNode,
   type ClusterSnapshot,
 } from "../snapshot";
-import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../topology";
+import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../model/topology";
 import { listSurvivingReplicas, conditions, listFailedMasters } from "./conditions";
 import { buildSlotAssignmentCommand } from "./slots";
 

@@ -2,12 +2,12 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import type { Condition } from "../../../api/recovery";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../../shared/plans/conditions";
 import { getMetricNumber } from "../../../shared/views/metric-values";
-import { getServerInfo, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/server";
+import { getServerInfo, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/model/server";
 import { buildRolesUnchangedConditions } from "../../../shared/process/member-process";
-import { createRedisServerChecks } from "../../server/steps";
-import { listReplicasWithStaleAck } from "../../server/replica-health";
+import { createRedisServerChecks } from "../../server/recovery/steps";
+import { listReplicasWithStaleAck } from "../../server/health/replicas";
 import { isShardMasterDown } from "../health/shards";
-import { getClusterReplicaLagMetric } from "../metrics";
+import { getClusterReplicaLagMetric } from "../views/metrics";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -24,8 +24,8 @@ import {
   type ClusterNode,
   type ClusterSnapshot,
 } from "../snapshot";
-import { countSlots, buildSlotOwnerTable, formatSlotRanges, slotCount, type SlotRange } from "../topology";
-import { checkHasHighestOffset } from "../safety";
+import { countSlots, buildSlotOwnerTable, formatSlotRanges, slotCount, type SlotRange } from "../model/topology";
+import { checkHasHighestOffset } from "./safety";
 
 interface ReplicaParams extends MemberConditionParams {
   readonly master: string;

@@ -4,9 +4,9 @@ import type { Condition, RecoveryAction, Step } from "../../../api/recovery";
 import { warnAboutUnreachableReplicas } from "../../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../../shared/safety/fencing";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
-import { getServerInfo, isServerDown, joinMemberNames } from "../../server/server";
+import { getServerInfo, isServerDown, joinMemberNames } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
-import { assessDemotion, compareWithFailedMaster } from "../../server/takeover/demotion";
+import { assessDemotion, compareWithFailedMaster } from "../../server/recovery/takeover/demotion";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import {
   mergePartialRecoveryPlans,
@@ -27,7 +27,7 @@ import {
   type ReplicaDataFreshness,
   type Shard,
 } from "../snapshot";
-import { formatSlotRanges } from "../topology";
+import { formatSlotRanges } from "../model/topology";
 import {
   checkReplicatesFromMaster,
   conditions,

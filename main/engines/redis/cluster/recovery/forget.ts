@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { RecoveryAction } from "../../../api/recovery";
-import { isServerStateUnknown, joinMemberNames } from "../../server/server";
+import { isServerStateUnknown, joinMemberNames } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import type { ClusterNodesEntry } from "../topology";
+import type { ClusterNodesEntry } from "../model/topology";
 import { conditions, checkNodeStopped } from "./conditions";
 
 const commandTimeoutMs = 10_000;

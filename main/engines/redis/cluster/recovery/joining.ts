@@ -3,7 +3,7 @@ import type { HostPrerequisite } from "../../../api/recovery";
 import { findContainer } from "../../../shared/control/container";
 import { parseServiceControl } from "../../../shared/control/service-control";
 import { findNodeById, getNodeName, isUnknownToPeers, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import type { ClusterNodesEntry } from "../topology";
+import type { ClusterNodesEntry } from "../model/topology";
 
 const maxDialledMasters = 5;
 

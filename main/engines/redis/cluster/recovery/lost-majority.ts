@@ -3,7 +3,7 @@ import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import { createContinueAction } from "../../../shared/start/cold-start/lost-majority";
 import { countMajority } from "../../../shared/quorum/voter-start";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
-import { clusterSafety } from "../safety";
+import { clusterSafety } from "./safety";
 import { findClusterNode, findNodeById, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { clusterTakeoverAction } from "./failover";

@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../../api/recovery";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { getRedisLogin } from "../../server/settings";
 import { findClusterNode, isForgottenNode, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { countSlots } from "../topology";
+import { countSlots } from "../model/topology";
 import { conditions } from "./conditions";
 
 /** For a minute after CLUSTER FORGET, the nodes ignore gossip about the removed node. */

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { RedisCall } from "../../../../remote/probe/probe";
 import type { Step } from "../../../api/recovery";
-import { createRebuildAction, rebuildTimeoutMs, type RebuiltReplica } from "../../server/rebuild";
-import { getReplicaState } from "../../server/server";
+import { createRebuildAction, rebuildTimeoutMs, type RebuiltReplica } from "../../server/recovery/rebuild";
+import { getReplicaState } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
 import { findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { checkMajorityOfMastersServing, conditions } from "./conditions";

@@ -12,7 +12,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { canAutoFailOver } from "../safety";
+import { canAutoFailOver } from "./safety";
 import { conditions, checkIsClusterMaster, requireUnchangedShardRoles } from "./conditions";
 
 /**

@@ -1,17 +1,17 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
-import { isServerDown } from "../../server/server";
+import { isServerDown } from "../../server/model/server";
 import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../../shared/process/member-process";
-import { couldLoseDataOnRestart, redisServerTimeouts, extendRestart } from "../../server/steps";
-import { assessRedisStart } from "../../server/next-start/start-facts";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
+import { couldLoseDataOnRestart, redisServerTimeouts, extendRestart } from "../../server/recovery/steps";
+import { assessRedisStart } from "../../server/recovery/next-start/start-facts";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
 import { createRestartAction } from "../../../shared/plans/restart-action";
-import { readServerFiles } from "../../server/next-start/server-files";
+import { readServerFiles } from "../../server/recovery/next-start/server-files";
 import { stateEffect } from "../../../api/plan-parts";
 import { isClusterReplica, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { describeDiscardedWrites } from "../former-master";
-import { countSlots } from "../topology";
-import { canAutoFailOver, predictStartRole } from "../safety";
+import { describeDiscardedWrites } from "./safety/former-master";
+import { countSlots } from "../model/topology";
+import { canAutoFailOver, predictStartRole } from "./safety";
 import { conditions, listFailedMasters } from "./conditions";
 import { canJoinWhenStarted } from "./joining";
 

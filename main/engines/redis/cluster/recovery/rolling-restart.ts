@@ -6,11 +6,11 @@ import {
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
 } from "../../../shared/plans/rolling-restart";
-import { addTurnChecks } from "../../server/steps";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
+import { addTurnChecks } from "../../server/recovery/steps";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
 import { findClusterNode, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { clusterSafety } from "../safety";
+import { clusterSafety } from "./safety";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
 import { redisStartStopStepBuilders, restartNodeAction } from "./restart";

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { createWarning } from "../../../../../contract/model/warning";
 import type { Condition, RecoveryStepCommand, RecoveryAction, Step } from "../../../api/recovery";
 import type { RedisCall } from "../../../../remote/probe/probe";
-import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../server/server";
+import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../server/model/server";
 import { getRedisServiceControl, getRedisLogin } from "../../server/settings";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import {
@@ -11,7 +11,7 @@ import {
   allMastersTargetLabel,
   type SlotBalanceCriterion,
   type SlotMove,
-} from "../balance";
+} from "../views/balance";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -20,7 +20,7 @@ import {
   type ClusterNode,
   type ClusterSnapshot,
 } from "../snapshot";
-import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
+import { countSlots, formatSlotRanges, type SlotRange } from "../model/topology";
 import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./conditions";
 import { findContainer, buildHostOrContainerCommand } from "../../../shared/control/container";
 

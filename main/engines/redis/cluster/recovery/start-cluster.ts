@@ -5,9 +5,9 @@ import {
   planSingleStart,
   type StartStage,
 } from "../../../shared/start/cold-start/start-cluster";
-import { readServerFiles } from "../../server/next-start/server-files";
-import { describeRedisStage } from "../../server/next-start/start-stage";
-import { clusterSafety } from "../safety";
+import { readServerFiles } from "../../server/recovery/next-start/server-files";
+import { describeRedisStage } from "../../server/recovery/next-start/start-stage";
+import { clusterSafety } from "./safety";
 import type { ClusterNode, ClusterSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { redisStartStopStepBuilders, startNodeAction } from "./restart";

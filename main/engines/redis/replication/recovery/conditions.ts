@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../../shared/plans/conditions";
 import { getMetricNumber } from "../../../shared/views/metric-values";
-import { detectPersistenceFailure, detectTooFewReplicas } from "../../server/health";
-import { isServerDown, joinMemberNames, getReplicationInfo, getReplicaState } from "../../server/server";
-import { createRedisServerChecks } from "../../server/steps";
-import { listReplicasWithStaleAck } from "../../server/replica-health";
+import { detectPersistenceFailure, detectTooFewReplicas } from "../../server/health/servers";
+import { isServerDown, joinMemberNames, getReplicationInfo, getReplicaState } from "../../server/model/server";
+import { createRedisServerChecks } from "../../server/recovery/steps";
+import { listReplicasWithStaleAck } from "../../server/health/replicas";
 import { checkReadingSucceeded } from "../../../shared/health/failed-readings";
 import { listPromotionBlockers } from "../../../shared/safety/takeover";
 import {
@@ -21,7 +21,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { describeTakeoverGroup } from "../candidates";
+import { describeTakeoverGroup } from "../model/candidates";
 import { getConfiguredMasterAddress } from "./saved-role";
 
 type Snapshot = ReplicationSnapshot;

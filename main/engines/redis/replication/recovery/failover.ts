@@ -4,14 +4,14 @@ import { mayLoseData } from "../../../../../contract/logic/plan-risk";
 import { warnAboutUnreachableReplicas } from "../../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../../shared/safety/fencing";
 import { buildRolesUnchangedConditions } from "../../../shared/process/member-process";
-import { formatAddress } from "../../server/address";
+import { formatAddress } from "../../server/model/address";
 import {
   getServerInfo,
   isServerDown,
   isServerStateUnknown,
   joinMemberNames,
   getReplicaState,
-} from "../../server/server";
+} from "../../server/model/server";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import type { PlannedSteps } from "../../../api/recovery";
 import {
@@ -19,12 +19,12 @@ import {
   attributeToLeader,
   planForUnreachableMembers,
 } from "../../../shared/safety/leader-replacement";
-import { checkCommandsAvailable } from "../../server/takeover/access";
-import { checkReadOnlyAsReplica, compareWithFailedMaster } from "../../server/takeover/demotion";
-import { countNeededReplicas } from "../../server/takeover/shortfalls";
+import { checkCommandsAvailable } from "../../server/recovery/takeover/access";
+import { checkReadOnlyAsReplica, compareWithFailedMaster } from "../../server/recovery/takeover/demotion";
+import { countNeededReplicas } from "../../server/recovery/takeover/shortfalls";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { markIndependent } from "../../server/steps";
-import { getReplicaOffsetBytes, hasSameReplicationId, listFutureFollowers, needsRepointing } from "../candidates";
+import { markIndependent } from "../../server/recovery/steps";
+import { getReplicaOffsetBytes, hasSameReplicationId, listFutureFollowers, needsRepointing } from "../model/candidates";
 import {
   unreachableMasterAddressForFencing,
   findReplicationSource,
@@ -34,7 +34,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { listUnmonitoredMasters } from "../unmonitored";
+import { listUnmonitoredMasters } from "../model/unmonitored";
 import { checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {

@@ -1,4 +1,4 @@
-import { createRebuildAction, rebuildByTransaction } from "../../server/rebuild";
+import { createRebuildAction, rebuildByTransaction } from "../../server/recovery/rebuild";
 import {
   findReplicationSource,
   findSoleMaster,

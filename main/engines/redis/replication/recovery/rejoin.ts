@@ -8,12 +8,12 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
 } from "../../../shared/process/member-process";
-import { getServerInfo, getReplicaState } from "../../server/server";
-import { hasReceivedAllOf } from "../../server/stream-history";
+import { getServerInfo, getReplicaState } from "../../server/model/server";
+import { hasReceivedAllOf } from "../../server/model/stream-history";
 import { findContainer, buildContainerRuntimeCommand } from "../../../shared/control/container";
 import { getRedisServiceControl } from "../../server/settings";
 import { findProvenSuccessor } from "../../../shared/safety/split-brain";
-import { checkReadOnlyAsReplica } from "../../server/takeover/demotion";
+import { checkReadOnlyAsReplica } from "../../server/recovery/takeover/demotion";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import {
@@ -39,7 +39,7 @@ import {
   planSaveRoleToConfig,
 } from "./steps";
 import { startServerAction } from "./start";
-import { describeRivalry, listFollowers, rankByStaleness } from "../leadership";
+import { describeRivalry, listFollowers, rankByStaleness } from "../model/leadership";
 
 /**
  * Resolves a split brain by making one of the masters read-only. The server keeps its data, so the operator can export

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { mayLoseData } from "../../../../../contract/logic/plan-risk";
 import { buildRolesUnchangedConditions } from "../../../shared/process/member-process";
-import { getServerInfo, joinMemberNames, getReplicationInfo, getReplicaState } from "../../server/server";
+import { getServerInfo, joinMemberNames, getReplicationInfo, getReplicaState } from "../../server/model/server";
 import { type PartialRecoveryPlan, stateEffect } from "../../../api/plan-parts";
 import { type RestartDetails, createRestartAction } from "../../../shared/plans/restart-action";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
-import { extendRestart, isSavedAtShutdown } from "../../server/steps";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
+import { extendRestart, isSavedAtShutdown } from "../../server/recovery/steps";
 import {
   findSoleMaster,
   findReplicationSource,

@@ -1,5 +1,5 @@
-import { addTurnChecks } from "../../server/steps";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
+import { addTurnChecks } from "../../server/recovery/steps";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
 import {
   createRollingRestartAction,
   planLeaderHandoverAndRestart,
@@ -8,10 +8,10 @@ import {
 } from "../../../shared/plans/rolling-restart";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
 import { listMemberStopStartBlockers } from "../../../shared/process/member-process";
-import { listUnsavedRoleBlockers } from "../../server/next-start/saved-role";
+import { listUnsavedRoleBlockers } from "../../server/recovery/next-start/saved-role";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import { type ReplicationSnapshot, findSoleMaster, listDirectReplicas, listReplicas } from "../snapshot";
-import { replicationSafety } from "../safety";
+import { replicationSafety } from "./safety";
 import { checks, conditions } from "./conditions";
 import { expectReplica, redisStopStartStepBuilders } from "./start";
 import { switchoverAction } from "./switchover";

@@ -3,7 +3,7 @@ import { strandedWritesCode } from "../../../../../contract/logic/findings";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { findArchivePlace } from "../../../shared/plans/archive-place";
 import { planSave } from "../../../shared/plans/save-writes";
-import { listSnapshotCopies } from "../../server/resync";
+import { listSnapshotCopies } from "../../server/recovery/resync";
 import type { WritesCopy } from "../../../api/safety";
 import { isFenced, type ReplicationServer, type ReplicationSnapshot } from "../snapshot";
 import { conditions } from "./conditions";

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../../api/recovery";
-import type { Address } from "../../server/address";
+import type { Address } from "../../server/model/address";
 import { buildRewriteFileArgv } from "../../../shared/plans/rewrite-file";
-import { getSavedMasterAddress } from "../../server/next-start/saved-role";
+import { getSavedMasterAddress } from "../../server/recovery/next-start/saved-role";
 import type { ReplicationServer } from "../snapshot";
 
 /**

@@ -1,6 +1,6 @@
 import { createStartClusterAction, planSingleStart } from "../../../shared/start/cold-start/start-cluster";
-import { describeRedisStage, listSavedMasters, requireReplicaRole } from "../../server/next-start/start-stage";
-import { replicationSafety } from "../safety";
+import { describeRedisStage, listSavedMasters, requireReplicaRole } from "../../server/recovery/next-start/start-stage";
+import { replicationSafety } from "./safety";
 import { listMasters, type ReplicationServer, type ReplicationSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { expectReplica, findConfiguredMaster, redisStopStartStepBuilders, startServerAction } from "./start";

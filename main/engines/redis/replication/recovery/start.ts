@@ -2,15 +2,15 @@ import { type Message, type MessageCode, createMessage } from "../../../../../co
 import { createWarning } from "../../../../../contract/model/warning";
 import { mayLoseData } from "../../../../../contract/logic/plan-risk";
 import type { Condition, PlanLookup, Step } from "../../../api/recovery";
-import { type RedisServer, getServerInfo, joinMemberNames } from "../../server/server";
+import { type RedisServer, getServerInfo, joinMemberNames } from "../../server/model/server";
 import { type RestartDetails, createRestartAction } from "../../../shared/plans/restart-action";
-import { type StartRole, assessRedisStart, findLoadedFile } from "../../server/next-start/start-facts";
+import { type StartRole, assessRedisStart, findLoadedFile } from "../../server/recovery/next-start/start-facts";
 import { createStopStartStepBuilders } from "../../../shared/process/member-process";
-import { extendRestart, redisServerTimeouts } from "../../server/steps";
-import { formatAddress, parseAddress } from "../../server/address";
-import { readServerFiles } from "../../server/next-start/server-files";
+import { extendRestart, redisServerTimeouts } from "../../server/recovery/steps";
+import { formatAddress, parseAddress } from "../../server/model/address";
+import { readServerFiles } from "../../server/recovery/next-start/server-files";
 import { stateEffect } from "../../../api/plan-parts";
-import { stopIfMaster } from "../../server/next-start/saved-role";
+import { stopIfMaster } from "../../server/recovery/next-start/saved-role";
 import {
   type ReplicationServer,
   type ReplicationSnapshot,
@@ -21,7 +21,7 @@ import {
   listMasters,
   unreachableMasterAddressForFencing,
 } from "../snapshot";
-import { describeDiscardedWrites, predictStartRole } from "../safety";
+import { describeDiscardedWrites, predictStartRole } from "./safety";
 import {
   checkCanReplicateFrom,
   getAnnouncedAddress,

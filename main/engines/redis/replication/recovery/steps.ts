@@ -3,12 +3,12 @@ import { createWarning, toWarnings } from "../../../../../contract/model/warning
 import type { RedisCall } from "../../../../remote/probe/probe";
 import type { Condition, Step } from "../../../api/recovery";
 import { isLoopback } from "../../../shared/network/loopback";
-import { formatAddress, parseAddress, type Address } from "../../server/address";
-import { getServerInfo, getReplicaState } from "../../server/server";
+import { formatAddress, parseAddress, type Address } from "../../server/model/address";
+import { getServerInfo, getReplicaState } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
-import { checkReplicaLogin } from "../../server/takeover/demotion";
-import { findRewriteObstacle } from "../../server/next-start/saved-role";
+import { checkReplicaLogin } from "../../server/recovery/takeover/demotion";
+import { findRewriteObstacle } from "../../server/recovery/next-start/saved-role";
 import { createRoleCheck } from "../../../shared/start/next-start/checks";
 import { unreachableMasterAddressForFencing, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";

@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { Condition, Step } from "../../../api/recovery";
-import { canPauseWrites } from "../../server/version";
+import { canPauseWrites } from "../../server/reading/versions";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
-import { assessDemotion } from "../../server/takeover/demotion";
-import { getRunningSetting, checkCommandsAvailable } from "../../server/takeover/access";
+import { assessDemotion } from "../../server/recovery/takeover/demotion";
+import { getRunningSetting, checkCommandsAvailable } from "../../server/recovery/takeover/access";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { markIndependent } from "../../server/steps";
+import { markIndependent } from "../../server/recovery/steps";
 import {
   findReplicaInSourceInfo,
   findSoleMaster,
@@ -15,7 +15,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { listUnmonitoredReplicas } from "../unmonitored";
+import { listUnmonitoredReplicas } from "../model/unmonitored";
 import { checkNoUnreadMaster, checks, omitNullBlockers, conditions } from "./conditions";
 import {
   buildRedisCall,

@@ -1,9 +1,9 @@
 // The findings about the addresses that the sentinels give to clients.
 import type { FindingGroup } from "../../../api/findings";
 import { isLoopback } from "../../../shared/network/loopback";
-import { toAffectedMember } from "../../server/health";
-import { getReplicationInfo, joinMemberNames, getServerInfo, isServerDown } from "../../server/server";
-import { sentinelChecks } from "../diagnostics";
+import { toAffectedMember } from "../../server/health/servers";
+import { getReplicationInfo, joinMemberNames, getServerInfo, isServerDown } from "../../server/model/server";
+import { sentinelChecks } from "./diagnostics";
 import { type SentinelSnapshot, findDataServerByAddress, listMasters, getServerNameByAddress } from "../snapshot";
 import { wholeClusterResource, isFailoverInProgress } from "./master";
 

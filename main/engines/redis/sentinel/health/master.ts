@@ -8,8 +8,8 @@ import {
   isServerDown,
   isServerStateUnknown,
   joinMemberNames,
-} from "../../server/server";
-import { sentinelChecks } from "../diagnostics";
+} from "../../server/model/server";
+import { sentinelChecks } from "./diagnostics";
 import {
   listMasters,
   getServerNameByAddress,

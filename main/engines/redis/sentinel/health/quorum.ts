@@ -3,7 +3,7 @@ import { type MessageParam, createMessage } from "../../../../../contract/i18n/m
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem, ConfirmedOrSuspectedProblem } from "../../../api/rules";
 import { checkLogs } from "../../../shared/investigate/check-logs";
-import { toAffectedMember } from "../../server/health";
+import { toAffectedMember } from "../../server/health/servers";
 import {
   getReplicationInfo,
   joinMemberNames,
@@ -11,8 +11,8 @@ import {
   getServerInfo,
   isServerDown,
   listServerProbeResultIds,
-} from "../../server/server";
-import { sentinelChecks } from "../diagnostics";
+} from "../../server/model/server";
+import { sentinelChecks } from "./diagnostics";
 import {
   findDataServerByAddress,
   getServerNameByAddress,

@@ -3,12 +3,12 @@ import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { stateUnderSummary } from "../../../shared/health/hidden-findings";
 import { getMetricNumber } from "../../../shared/views/metric-values";
-import { describeMemberFindings } from "../../server/findings";
-import { toAffectedMember } from "../../server/health";
-import { detectReplicaLag, detectReplicationLinkDown } from "../../server/replica-health";
-import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/server";
-import { topology } from "../diagnostics";
-import { getReplicaLagMetric } from "../metrics";
+import { describeMemberFindings } from "../../server/health/findings";
+import { toAffectedMember } from "../../server/health/servers";
+import { detectReplicaLag, detectReplicationLinkDown } from "../../server/health/replicas";
+import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/model/server";
+import { topology } from "./diagnostics";
+import { getReplicaLagMetric } from "../views/metrics";
 import {
   findDataServerByAddress,
   isChainedReplica,
@@ -18,7 +18,7 @@ import {
   type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { isSelectableReplica } from "../safety/selection";
+import { isSelectableReplica } from "../recovery/safety/selection";
 import { wholeClusterResource } from "./master";
 import { listUnknownReplicas } from "./unmonitored";
 

@@ -1,10 +1,10 @@
 import type { FindingGroup } from "../../../api/findings";
 import type { DetectedProblem } from "../../../api/rules";
 import { createProbeFailureRule } from "../../../shared/health/member-rule";
-import { describeMemberFindings } from "../../server/findings";
-import { toAffectedMember } from "../../server/health";
-import { getServerInfo, joinMemberNames } from "../../server/server";
-import { sentinelChecks, checkSentinelLogin, topology } from "../diagnostics";
+import { describeMemberFindings } from "../../server/health/findings";
+import { toAffectedMember } from "../../server/health/servers";
+import { getServerInfo, joinMemberNames } from "../../server/model/server";
+import { sentinelChecks, checkSentinelLogin, topology } from "./diagnostics";
 import {
   getServerNameByAddress,
   listSentinelsMonitoringMaster,

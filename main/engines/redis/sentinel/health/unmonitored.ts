@@ -1,6 +1,6 @@
 import type { FindingGroup } from "../../../api/findings";
-import { formatAddress } from "../../server/address";
-import { isServerDown, getReplicationInfo } from "../../server/server";
+import { formatAddress } from "../../server/model/address";
+import { isServerDown, getReplicationInfo } from "../../server/model/server";
 import { type UnmonitoredMember, declareUnmonitoredMembers } from "../../../shared/health/unmonitored";
 import {
   findDataServerByAddress,

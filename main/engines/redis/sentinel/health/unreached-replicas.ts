@@ -1,12 +1,12 @@
 import type { FindingGroup } from "../../../api/findings";
 import { isLoopback } from "../../../shared/network/loopback";
-import { formatAddress } from "../../server/address";
-import { getReplicationInfo } from "../../server/server";
+import { formatAddress } from "../../server/model/address";
+import { getReplicationInfo } from "../../server/model/server";
 import type { DetectedProblem } from "../../../api/rules";
-import { sentinelChecks } from "../diagnostics";
-import type { SentinelReplicaEntry } from "../parsers";
+import { sentinelChecks } from "./diagnostics";
+import type { SentinelReplicaEntry } from "../reading/parsers";
 import { findSoleMaster, getServerNameByAddress, type SentinelSnapshot } from "../snapshot";
-import { hasStaleInfo } from "../safety/selection";
+import { hasStaleInfo } from "../recovery/safety/selection";
 
 function isDown({ flags }: SentinelReplicaEntry): boolean {
   return flags.includes("s_down");

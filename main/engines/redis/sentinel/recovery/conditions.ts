@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../../shared/plans/conditions";
 import { getMetricNumber } from "../../../shared/views/metric-values";
-import { getServerInfo, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/server";
-import { createRedisServerChecks } from "../../server/steps";
-import { formatAddress } from "../../server/address";
-import { listReplicasWithStaleAck } from "../../server/replica-health";
+import { getServerInfo, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../server/model/server";
+import { createRedisServerChecks } from "../../server/recovery/steps";
+import { formatAddress } from "../../server/model/address";
+import { listReplicasWithStaleAck } from "../../server/health/replicas";
 import { checkReadingSucceeded } from "../../../shared/health/failed-readings";
-import { getReplicaLagMetric } from "../metrics";
+import { getReplicaLagMetric } from "../views/metrics";
 import {
   findDataServerByAddress,
   hasFailoverQuorum,
@@ -28,10 +28,10 @@ import {
   hasPromotableReplica,
   isSelectableReplica,
   listPreferredReplicas,
-} from "../safety/selection";
+} from "./safety/selection";
 import { checkOutvoted } from "../../../shared/safety/split-brain";
-import { describeRivalry } from "../safety/rivals";
-import { getRunningSetting } from "../../server/takeover/access";
+import { describeRivalry } from "./safety/rivals";
+import { getRunningSetting } from "../../server/recovery/takeover/access";
 
 interface AllowedLagParams {
   readonly allowedBytes: number;

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import type { RedisCall } from "../../../../remote/probe/probe";
 import type { Condition, RecoveryStepCommand, Step } from "../../../api/recovery";
-import { parseAddress } from "../../server/address";
+import { parseAddress } from "../../server/model/address";
 import { getRedisLogin } from "../../server/settings";
 import { listSentinelsMonitoringMaster, type Sentinel, type SentinelSnapshot } from "../snapshot";
 import { conditions } from "./conditions";

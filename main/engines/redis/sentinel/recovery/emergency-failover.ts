@@ -8,9 +8,9 @@ import {
 import { assessElection } from "../../../shared/safety/takeover";
 import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
 import { buildRolesUnchangedConditions } from "../../../shared/process/member-process";
-import { compareWithFailedMaster } from "../../server/takeover/demotion";
+import { compareWithFailedMaster } from "../../server/recovery/takeover/demotion";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/server";
+import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/model/server";
 import { planMemberFencing } from "../../../shared/safety/fencing";
 import { warnAboutUnreachableReplicas } from "../../../shared/safety/unreadable-replicas";
 import {
@@ -21,9 +21,9 @@ import {
   listReplicas,
   listSentinelsMonitoringMaster,
 } from "../snapshot";
-import { isSelectableReplica } from "../safety/selection";
-import { sentinelSafety } from "../safety/facts";
-import { warnOfUncheckedSentinels } from "../safety/commands";
+import { isSelectableReplica } from "./safety/selection";
+import { sentinelSafety } from "./safety/facts";
+import { warnOfUncheckedSentinels } from "./safety/commands";
 import { buildFailoverStep, findSentinelOnOtherHost } from "./failover";
 import {
   checkNoSentinelQuorum,

@@ -3,10 +3,10 @@ import { createWarning } from "../../../../../contract/model/warning";
 import type { RedisCall } from "../../../../remote/probe/probe";
 import { preferredSuccessorOption, type Step } from "../../../api/recovery";
 import { getRedisLogin } from "../../server/settings";
-import { canPauseWrites } from "../../server/version";
+import { canPauseWrites } from "../../server/reading/versions";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
-import { assessDemotion } from "../../server/takeover/demotion";
-import { checkCommandsAvailable } from "../../server/takeover/access";
+import { assessDemotion } from "../../server/recovery/takeover/demotion";
+import { checkCommandsAvailable } from "../../server/recovery/takeover/access";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import {
   listMasters,
@@ -16,8 +16,8 @@ import {
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
-import { listPreferredReplicas, listSelectionShortfalls } from "../safety/selection";
-import { warnOfUncheckedSentinels } from "../safety/commands";
+import { listPreferredReplicas, listSelectionShortfalls } from "./safety/selection";
+import { warnOfUncheckedSentinels } from "./safety/commands";
 import {
   checkReplicaAcksAreRecent,
   checkRunningSentinelsRead,

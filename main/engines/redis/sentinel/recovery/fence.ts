@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import { forbidRollback, listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { isSavedAtShutdown } from "../../server/steps";
+import { isSavedAtShutdown } from "../../server/recovery/steps";
 import { stateEffect } from "../../../api/plan-parts";
 import { listMasters, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

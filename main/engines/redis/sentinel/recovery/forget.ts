@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { createWarning } from "../../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../../api/recovery";
 import { planMemberFencing } from "../../../shared/safety/fencing";
-import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/server";
+import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../server/model/server";
 import { getRedisLogin } from "../../server/settings";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";

@@ -2,10 +2,10 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import { createWarning, toWarnings, type Warning } from "../../../../../contract/model/warning";
 import type { RedisCall } from "../../../../remote/probe/probe";
 import type { Condition, Step, PlanLookup } from "../../../api/recovery";
-import { createRebuildAction, rebuildByTransaction } from "../../server/rebuild";
+import { createRebuildAction, rebuildByTransaction } from "../../server/recovery/rebuild";
 import { getRedisLogin } from "../../server/settings";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { findRewriteObstacle } from "../../server/next-start/saved-role";
+import { findRewriteObstacle } from "../../server/recovery/next-start/saved-role";
 import {
   findDataServerByAddress,
   isChainedReplica,

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { Condition, PlannedSteps, PlanLookup } from "../../../api/recovery";
-import { isServerDown, joinMemberNames, getReplicationInfo } from "../../server/server";
+import { isServerDown, joinMemberNames, getReplicationInfo } from "../../server/model/server";
 import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../../shared/process/member-process";
-import { redisServerTimeouts, extendRestart } from "../../server/steps";
+import { redisServerTimeouts, extendRestart } from "../../server/recovery/steps";
 import { type RestartDetails, createRestartAction } from "../../../shared/plans/restart-action";
-import { assessRedisStart } from "../../server/next-start/start-facts";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
-import { findSavedRole, getSavedMasterAddress, stopIfMaster } from "../../server/next-start/saved-role";
-import { readServerFiles } from "../../server/next-start/server-files";
+import { assessRedisStart } from "../../server/recovery/next-start/start-facts";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
+import { findSavedRole, getSavedMasterAddress, stopIfMaster } from "../../server/recovery/next-start/saved-role";
+import { readServerFiles } from "../../server/recovery/next-start/server-files";
 import { stateEffect } from "../../../api/plan-parts";
 import {
   findDataServerByAddress,
@@ -21,8 +21,8 @@ import {
   type SentinelSnapshot,
   isKnownToSentinels,
 } from "../snapshot";
-import { countRequiredSentinelVotes } from "../tolerance";
-import { describeDiscardedWrites, predictStartRole } from "../safety/facts";
+import { countRequiredSentinelVotes } from "../model/tolerance";
+import { describeDiscardedWrites, predictStartRole } from "./safety/facts";
 import { conditions } from "./conditions";
 import { buildReplicaOfStep, fullResyncTimeoutMs } from "./replica";
 

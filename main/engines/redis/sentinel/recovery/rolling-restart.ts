@@ -7,13 +7,17 @@ import {
   planRollingRestartPerMember,
 } from "../../../shared/plans/rolling-restart";
 import { getRedisLogin } from "../../server/settings";
-import { addTurnChecks } from "../../server/steps";
-import { assessSavedSettings } from "../../server/next-start/saved-settings";
+import { addTurnChecks } from "../../server/recovery/steps";
+import { assessSavedSettings } from "../../server/recovery/next-start/saved-settings";
 import { enforceSafetyRules } from "../../../shared/safety/enforce";
-import { findRewriteObstacle, listUnsavedRoleBlockers, stopIfMaster } from "../../server/next-start/saved-role";
+import {
+  findRewriteObstacle,
+  listUnsavedRoleBlockers,
+  stopIfMaster,
+} from "../../server/recovery/next-start/saved-role";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import { listReplicas, findSoleMaster, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
-import { sentinelSafety } from "../safety/facts";
+import { sentinelSafety } from "./safety/facts";
 import { sentinelFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
 import { sentinelStopStartStepBuilders, restartMemberAction } from "./restart";

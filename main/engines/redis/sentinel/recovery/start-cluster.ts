@@ -1,6 +1,6 @@
 import { createStartClusterAction, planSingleStart } from "../../../shared/start/cold-start/start-cluster";
-import { describeRedisStage, listSavedMasters, requireReplicaRole } from "../../server/next-start/start-stage";
-import { sentinelSafety } from "../safety/facts";
+import { describeRedisStage, listSavedMasters, requireReplicaRole } from "../../server/recovery/next-start/start-stage";
+import { sentinelSafety } from "./safety/facts";
 import { findDataServerByAddress, listMasters, type SentinelSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { fullResyncTimeoutMs } from "./replica";

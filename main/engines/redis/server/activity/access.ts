@@ -1,5 +1,5 @@
 import type { ClientAccess } from "../../../../../contract/model/client-access";
-import { getCounterIncrease, getServerInfo, type RedisServer } from "../server";
+import { getCounterIncrease, getServerInfo, type RedisServer } from "../model/server";
 import { sumTotals, type CommandTotals } from "./commands";
 
 /** ACL LOG would name the accounts, but also whatever a client sent in place of one. So refusals are only counted, from Redis 6.2. */

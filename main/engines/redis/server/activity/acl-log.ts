@@ -11,7 +11,7 @@ import { quoteShellArgs } from "../../../../remote/ssh/quote";
 import type { CheckResult, Inquiry } from "../../../api/investigation";
 import type { PartsInquiry } from "../../../api/totals";
 import { createCause } from "../../../shared/investigate/causes";
-import { createRedisCommandProbe, type RedisEngine, type RedisServer } from "../server";
+import { createRedisCommandProbe, type RedisEngine, type RedisServer } from "../model/server";
 import { isClientCommand } from "./commands";
 
 /** The server adds up equal refusals, and keeps the address of the last. */

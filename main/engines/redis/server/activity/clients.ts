@@ -4,7 +4,7 @@ import { parseClientList, type ClientListEntry } from "../../../../remote/probe/
 import type { Probe } from "../../../../remote/probe/probe";
 import type { CheckResult, Inquiry } from "../../../api/investigation";
 import { createCause } from "../../../shared/investigate/causes";
-import { createRedisCommandProbe, getServerInfo, type RedisEngine, type RedisServer } from "../server";
+import { createRedisCommandProbe, getServerInfo, type RedisEngine, type RedisServer } from "../model/server";
 
 const minShareOfMemory = 0.25;
 

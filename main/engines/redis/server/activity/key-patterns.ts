@@ -8,7 +8,7 @@ import { isArrayReply, parseRedisReplyOrThrow } from "../../../../remote/probe/p
 import { ParseError } from "../../../../remote/probe/probe";
 import { reduceKeyName } from "../../../../remote/probe/shapes/key-pattern";
 import type { LoadReader } from "../../../api/load-reader";
-import { createRedisCommandProbe, type RedisServer } from "../server";
+import { createRedisCommandProbe, type RedisServer } from "../model/server";
 
 /** Measures about 250 keys of database 0, which takes a few milliseconds. */
 const measureScript = `local page = redis.call('SCAN', ARGV[1], 'COUNT', 250) local keys = {}

@@ -10,7 +10,7 @@ import type { CheckResult, Inquiry } from "../../../api/investigation";
 import type { LoadReader } from "../../../api/load-reader";
 import { createCause } from "../../../shared/investigate/causes";
 import { buildLoadTable } from "../../../shared/load/load-table";
-import { createRedisCommandProbe, getServerInfo, type RedisEngine, type RedisServer } from "../server";
+import { createRedisCommandProbe, getServerInfo, type RedisEngine, type RedisServer } from "../model/server";
 import type { RedisServerConfig } from "../settings";
 
 const maxKeys = 10;

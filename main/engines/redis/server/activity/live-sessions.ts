@@ -5,7 +5,7 @@ import type { ClientListEntry } from "../../../../remote/probe/parse/redis-lists
 import { parseStringReply } from "../../../../remote/probe/parse/redis-reply";
 import { ParseError } from "../../../../remote/probe/probe";
 import type { SessionProtocol } from "../../../api/sessions";
-import { createRedisCommandProbe } from "../server";
+import { createRedisCommandProbe } from "../model/server";
 import { getRedisLogin, type RedisServerConfig } from "../settings";
 import { createClientListProbe } from "./clients";
 

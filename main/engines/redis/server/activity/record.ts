@@ -8,12 +8,12 @@ import {
   type ServerActivity,
 } from "../../../api/activity";
 import { hasStrayWriter } from "../../../shared/load/offered-writes";
-import { getServerInfo, type RedisEngine, type RedisServer } from "../server";
+import { getServerInfo, type RedisEngine, type RedisServer } from "../model/server";
 import { countUnknownCommands, isClientCommand, minInvalidCount, sumTotals, type CommandTotals } from "./commands";
 import { getClientHost, isFromScript } from "./slow-log";
 import { describeRedisAccess } from "./access";
-import { omitCalls } from "../canary/footprint";
-import { countOwnCommands, listRecentCommands } from "../canary/own-commands";
+import { omitCalls } from "../clients/canary/footprint";
+import { countOwnCommands, listRecentCommands } from "../clients/canary/own-commands";
 
 /** Redirects are part of the protocol, and a client that has not logged in has a rule of its own. */
 const ignoredErrors = ["MOVED", "ASK", "REDIRECT", "TRYAGAIN", "NOAUTH"];

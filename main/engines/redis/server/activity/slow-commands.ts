@@ -1,7 +1,7 @@
 // Redis runs one command at a time and does not count the time in its queue, so slow commands delay clients that no counter shows.
 import type { ValueReading } from "../../../../remote/probe/probe";
 import type { DetectedProblem } from "../../../api/rules";
-import type { RedisEngine, RedisServer } from "../server";
+import type { RedisEngine, RedisServer } from "../model/server";
 import { isClientCommand, subtractTotals, sumTotals, type CommandTotals } from "./commands";
 import { getClientHost } from "./slow-log";
 

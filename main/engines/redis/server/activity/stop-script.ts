@@ -2,7 +2,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { toWarnings } from "../../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../../api/recovery";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { findBusyReply, type RedisEngine, type RedisServer } from "../server";
+import { findBusyReply, type RedisEngine, type RedisServer } from "../model/server";
 import { getRedisLogin } from "../settings";
 
 /** The server refuses to stop a script that has written, so this never leaves a change half made. */

@@ -1,7 +1,7 @@
 // What an operator types into redis-cli.
 import type { Instruction } from "../../../../../contract/model/verification";
 import { runInClient } from "../../../shared/verify/instructions";
-import { getServerInfo, type RedisServer } from "../server";
+import { getServerInfo, type RedisServer } from "../model/server";
 
 /** Both redis-cli and the configuration file split a line by these rules. */
 export function quoteRedisWord(word: string): string {

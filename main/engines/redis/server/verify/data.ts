@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { DataIo, DataPlan, DataUnit } from "../../../shared/verify/api";
 import { createSkippedUnit, getFailureReason, readCopies } from "../../../shared/verify/units";
-import { getReplicaState, getReplicationInfo, getServerInfo, type RedisServer } from "../server";
+import { getReplicaState, getReplicationInfo, getServerInfo, type RedisServer } from "../model/server";
 import { createOffsetFence, openKeyChunk, readText, tryCommands, type Shard } from "./keys";
 
 export interface ShardMembers {

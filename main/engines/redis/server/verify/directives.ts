@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import type { SettingChange, SettingFix, SettingValues } from "../../../shared/verify/api";
 import { correctInFile } from "../../../shared/verify/instructions";
 import { filterSettings, removeQuotes } from "../../../shared/verify/setting-values";
-import type { RedisServer } from "../server";
+import type { RedisServer } from "../model/server";
 import { quoteRedisWord } from "./client";
 
 /** The directives that CONFIG SET refuses in some supported version. */

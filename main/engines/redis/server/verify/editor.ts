@@ -13,7 +13,7 @@ import {
 } from "../../../shared/settings/api";
 import { checkChoice, isSameValue } from "../../../shared/settings/check-value";
 import { lookUpSettingLines, normalizeSettingValue } from "../../../shared/verify/setting-values";
-import { createRedisCommandProbe, getReplicationInfo, type RedisServer } from "../server";
+import { createRedisCommandProbe, getReplicationInfo, type RedisServer } from "../model/server";
 import { getRedisLogin } from "../settings";
 import { immutablePattern, parseRedisDirectives, toPlainAmount } from "./directives";
 

@@ -2,7 +2,7 @@ import { parseRedisMap } from "../../../../remote/probe/parse/redis-lists";
 import type { RedisCall } from "../../../../remote/probe/probe";
 import type { EngineComparison, SendQuery, SettingRules, SettingSource } from "../../../shared/verify/api";
 import { filterSettings, readSettingLines } from "../../../shared/verify/setting-values";
-import { getReplicationInfo, type RedisServer } from "../server";
+import { getReplicationInfo, type RedisServer } from "../model/server";
 import { getRedisLogin } from "../settings";
 import { correctDirective, immutablePattern, parseRedisDirectives } from "./directives";
 import { createRedisEditor } from "./editor";

@@ -14,10 +14,10 @@ import {
   type ReplicationFence,
 } from "../../../shared/verify/api";
 import { getFailureReason, getMember, nameByKey, readCopies } from "../../../shared/verify/units";
-import { getReplicationInfo, getServerInfo, type RedisServer } from "../server";
+import { getReplicationInfo, getServerInfo, type RedisServer } from "../model/server";
 import { getRedisLogin } from "../settings";
 import { absentKeysScript, hashScript, scanScript } from "./scripts";
-import { isCanaryKey } from "../canary/scripts";
+import { isCanaryKey } from "../clients/canary/scripts";
 
 export interface Shard {
   readonly io: DataIo;

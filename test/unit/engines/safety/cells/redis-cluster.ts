@@ -1,4 +1,4 @@
-import { answerLookups, combine, hang, replaceIn, setMinReplicas } from "../../redis-support";
+import { answerLookups, combine, hang, replaceIn, setMinReplicas } from "../../redis/support";
 import type { Cells } from "../rules";
 
 /** The cluster was recorded too soon after its creation for a failover. */

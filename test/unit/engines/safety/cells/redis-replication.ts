@@ -1,4 +1,4 @@
-import { answerLookups, hang, replaceIn, setMinReplicas } from "../../redis-support";
+import { answerLookups, hang, replaceIn, setMinReplicas } from "../../redis/support";
 import type { Cells } from "../rules";
 
 export const cells: Cells = {

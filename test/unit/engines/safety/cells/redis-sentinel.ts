@@ -1,4 +1,4 @@
-import { addKeys, answerLookups, hang, replaceIn, setMinReplicas } from "../../redis-support";
+import { addKeys, answerLookups, hang, replaceIn, setMinReplicas } from "../../redis/support";
 import type { Cells } from "../rules";
 
 export const cells: Cells = {

@@ -1,7 +1,7 @@
 // A loss is judged by timelines and GTIDs, so that the new leader's writes cannot hide it.
 import { describe, expect, it } from "vitest";
-import { listMysqlPositions } from "../../../../../main/engines/mysql/data-positions";
-import { describeWalPosition } from "../../../../../main/engines/postgresql/server/data-positions";
+import { listMysqlPositions } from "../../../../../main/engines/mysql/model/data-positions";
+import { describeWalPosition } from "../../../../../main/engines/postgresql/server/model/data-positions";
 import { noteLosses } from "../../../../../main/monitor/problems/events/losses";
 import { emptyEventRecord, eventRecordSchema } from "../../../../../main/monitor/problems/events/record";
 import { open, read, running, semiSync, unreachable } from "../../../engines/mysql/model-cluster";

@@ -3,15 +3,15 @@ import { createWarning } from "../../../../../../contract/model/warning";
 import type { Condition, PlannedSteps, Step } from "../../../../api/recovery";
 import { forbidRollback, emptyRecoveryPlan } from "../../../../shared/process/member-process";
 import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
-import { checkSameSystemId } from "../../history/system-identifiers";
-import { findTimeline } from "../../history/timelines";
+import { checkSameSystemId } from "../../model/history/system-identifiers";
+import { findTimeline } from "../../model/history/timelines";
 import { checks, conditions } from "../conditions";
-import { findServer } from "../../server-lookup";
+import { findServer } from "../../model/server-lookup";
 import { listFileAccessBlockers } from "../rejoining/join-context";
 import { wouldStartAsPrimary } from "../lost-primary";
 import { buildDisableReturnedPrimaryStep } from "./start-lock";
 import { buildStopStep } from "../steps";
-import { describeRivalry } from "../../safety/rivals";
+import { describeRivalry } from "../safety/rivals";
 import { findProvenSuccessor } from "../../../../shared/safety/split-brain";
 
 /**

@@ -1,13 +1,13 @@
 import { createMessage } from "../../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../../contract/model/warning";
 import { listPrimaries, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
-import { checkSameSystemId } from "../../history/system-identifiers";
+import { checkSameSystemId } from "../../model/history/system-identifiers";
 import { listFileAccessBlockers } from "../rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
 import { buildFinalStopStep, planFencingOfReturnedPrimary } from "./deferred-fence";
 import { buildPreventPrimaryRestartStep } from "./start-lock";
 import { planSyncCommitPostcondition } from "../synchronous";
-import { findSurvivingPrimary, rankByStaleness } from "../../safety/rivals";
+import { findSurvivingPrimary, rankByStaleness } from "../safety/rivals";
 import { defineMemberAction } from "../../../../shared/plans/member-action";
 
 /**

@@ -1,6 +1,6 @@
 import { quoteShellArgs } from "../../../../../remote/ssh/quote";
 import { defineStartCheckActions } from "../../../../shared/start/peer-check/actions";
-import { conninfoSecretsSql } from "../../conninfo";
+import { conninfoSecretsSql } from "../../reading/conninfo";
 import { buildPostgresLogin } from "../../settings";
 import {
   type PostgresClusterSnapshot,

@@ -8,10 +8,10 @@ import type {
   RollbackConditions,
 } from "../../../../api/recovery";
 import { parseServiceControl } from "../../../../shared/control/service-control";
-import { fencingFileHeader, type StartupBlocker } from "../../readings/on-disk";
+import { fencingFileHeader, type StartupBlocker } from "../../reading/on-disk";
 import type { PostgresqlMemberConfig } from "../../settings";
 import type { PostgresServerSnapshot } from "../../snapshot";
-import { getDataDirectoryOsAccount, findHostDataDirectory } from "../../tools";
+import { getDataDirectoryOsAccount, findHostDataDirectory } from "../../reading/tools";
 import { conditions } from "../conditions";
 import { getPrimaryRestartConditions, buildIrreversibleStepNotice } from "../steps";
 import { buildFlushCommand, directoryOwner } from "../../../../shared/control/portable-shell";

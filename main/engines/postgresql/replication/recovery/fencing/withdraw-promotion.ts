@@ -1,7 +1,7 @@
 import type { Command } from "../../../../../remote/ssh/access";
-import { getSyncStandbyCommitRequirement } from "../../commits";
+import { getSyncStandbyCommitRequirement } from "../../model/commits";
 import type { PostgresServerSnapshot } from "../../snapshot";
-import { findHostDataDirectory, findServerProcessesFunction, getDataDirectoryOsAccount } from "../../tools";
+import { findHostDataDirectory, findServerProcessesFunction, getDataDirectoryOsAccount } from "../../reading/tools";
 
 /**
  * A request to promote lives only in the file `promote` and in the memory of the server, and the startup process removes

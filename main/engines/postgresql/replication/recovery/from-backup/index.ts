@@ -1,8 +1,8 @@
 import { mergePartialRecoveryPlans } from "../../../../api/plan-parts";
 import type { EngineRebuild } from "../../../../api/rebuild";
 import { listContainerBlockers, warnOfLostSlots } from "../../../../shared/plans/rebuild-member";
-import { describeDataFiles } from "../../../server/data-files";
-import { findServer } from "../../server-lookup";
+import { describeDataFiles } from "../../../server/reading/data-files";
+import { findServer } from "../../model/server-lookup";
 import type { PostgresClusterSnapshot } from "../../snapshot";
 import { conditions } from "../conditions";
 import { assessOtherManagers } from "../other-managers";

@@ -5,9 +5,9 @@ import { loadScript } from "../../../../../remote/ssh/script";
 import type { PartialRecoveryPlan } from "../../../../api/plan-parts";
 import type { RebuildOrder, RestoredServer } from "../../../../api/rebuild";
 import type { PlanLookup, Step } from "../../../../api/recovery";
-import { formatConninfo } from "../../conninfo";
+import { formatConninfo } from "../../reading/conninfo";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../../snapshot";
-import { buildCommandAsPostgresUser } from "../../tools";
+import { buildCommandAsPostgresUser } from "../../reading/tools";
 import { conditions } from "../conditions";
 
 type Role = RestoredServer["replicationRoles"][number];

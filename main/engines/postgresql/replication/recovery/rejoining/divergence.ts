@@ -7,11 +7,11 @@ import {
   type PostgresClusterSnapshot,
   type PostgresServerSnapshot,
 } from "../../snapshot";
-import type { TimelineSwitch } from "../../history/timeline-switches";
-import { findTimeline } from "../../history/timelines";
-import { buildCommandAsPostgresUser, isInContainer } from "../../tools";
-import { getSegmentName } from "../../../server/wal/wal-files";
-import { lookUpWal } from "../../history/stored-wal";
+import type { TimelineSwitch } from "../../model/history/timeline-switches";
+import { findTimeline } from "../../model/history/timelines";
+import { buildCommandAsPostgresUser, isInContainer } from "../../reading/tools";
+import { getSegmentName } from "../../../server/model/wal/wal-files";
+import { lookUpWal } from "../../model/history/stored-wal";
 
 /**
  * Blocks making a server follow the primary if the server has applied WAL beyond the point at which the primary left its

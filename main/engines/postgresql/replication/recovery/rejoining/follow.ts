@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, Step } from "../../../../api/recovery";
 import type { PostgresServerSnapshot } from "../../snapshot";
-import { findTimeline } from "../../history/timelines";
-import { isMajorVersionBelow } from "../../versions";
+import { findTimeline } from "../../model/history/timelines";
+import { isMajorVersionBelow } from "../../reading/versions";
 import { isPausedOrDelayed } from "../candidates";
 import { conditions } from "../conditions";
 import {
@@ -20,7 +20,7 @@ import {
   getPrimaryConninfo,
   type UpstreamConnection,
 } from "./upstream";
-import { getConfiguredSlot } from "../../server-lookup";
+import { getConfiguredSlot } from "../../model/server-lookup";
 
 const joinTimeoutMs = 60_000;
 

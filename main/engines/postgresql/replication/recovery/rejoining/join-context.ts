@@ -10,9 +10,9 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
-import { findHostDataDirectory } from "../../tools";
-import { checkMajoritySystemId } from "../../history/system-identifiers";
-import { hasReadableConninfo, findServer, findSlot, getConfiguredSlot } from "../../server-lookup";
+import { findHostDataDirectory } from "../../reading/tools";
+import { checkMajoritySystemId } from "../../model/history/system-identifiers";
+import { hasReadableConninfo, findServer, findSlot, getConfiguredSlot } from "../../model/server-lookup";
 import { buildPreventStartupCommands } from "../fencing/start-lock";
 import { chooseStandbyIdentity } from "./standby-identity";
 import { listStandbyReplicatingPostconditions } from "./follow";
@@ -24,7 +24,7 @@ import {
   type UpstreamConnection,
 } from "./upstream";
 import { createUnreadBlocker } from "../../../../shared/health/failed-readings";
-import { listConfigurationBlockers } from "../../../server/configuration";
+import { listConfigurationBlockers } from "../../../server/reading/configuration";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
 export interface StandbySetupParameters {

@@ -1,7 +1,7 @@
 // Checks a rebuild's copy before the server is stopped.
 import { mergePartialRecoveryPlans } from "../../../../api/plan-parts";
 import type { RecoveryAction } from "../../../../api/recovery";
-import { listRefillBlockers } from "../../../server/refill";
+import { listRefillBlockers } from "../../../server/recovery/refill";
 import type { PostgresClusterSnapshot } from "../../snapshot";
 import { buildStandbySetupParameters } from "./join-context";
 

@@ -15,7 +15,7 @@ import { planFencingFileRemoval } from "../fencing/start-lock";
 import { addPrerequisites } from "../../../../shared/control/prerequisites";
 import { listDivergenceBlockers, listDivergencePrerequisites, listDivergenceWarnings } from "./divergence";
 import { emptyRecoveryPlan } from "../../../../shared/process/member-process";
-import { checkSameSystemId } from "../../history/system-identifiers";
+import { checkSameSystemId } from "../../model/history/system-identifiers";
 
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {

@@ -8,8 +8,8 @@ import {
   findUpstreamServer,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
-import { checkSameSystemId } from "../../history/system-identifiers";
-import { hasReadableConninfo, findServer } from "../../server-lookup";
+import { checkSameSystemId } from "../../model/history/system-identifiers";
+import { hasReadableConninfo, findServer } from "../../model/server-lookup";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
 import { listApplyDelayBlockers, listInvalidatedSlotBlockers, listInvalidatedSlotWarnings } from "./join-context";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";

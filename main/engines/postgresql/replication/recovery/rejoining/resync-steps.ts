@@ -1,12 +1,12 @@
 import { createMessage, type MessageCode } from "../../../../../../contract/i18n/message";
 import type { HostPrerequisite, Step } from "../../../../api/recovery";
 import { addPrerequisites } from "../../../../shared/control/prerequisites";
-import { sendersPerCopy } from "../../../server/refill";
-import { formatConninfo, parseConninfo } from "../../conninfo";
+import { sendersPerCopy } from "../../../server/recovery/refill";
+import { formatConninfo, parseConninfo } from "../../reading/conninfo";
 import { hasStandbySignalFile, type PostgresServerSnapshot } from "../../snapshot";
-import { findTimeline } from "../../history/timelines";
-import { findHostDataDirectory, getDataDirectoryOsAccount, isInContainer } from "../../tools";
-import { isMajorVersionBelow } from "../../versions";
+import { findTimeline } from "../../model/history/timelines";
+import { findHostDataDirectory, getDataDirectoryOsAccount, isInContainer } from "../../reading/tools";
+import { isMajorVersionBelow } from "../../reading/versions";
 import { appendSettingsScript, buildResyncCompletedMarker } from "./follow";
 import type { StandbySetupParameters } from "./join-context";
 import { conditions } from "../conditions";

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../../../contract/model/warning";
-import { parseConninfo } from "../../conninfo";
-import { pgRewindRequiredFunctions } from "../../readings/recovery-probes";
+import { parseConninfo } from "../../reading/conninfo";
+import { pgRewindRequiredFunctions } from "../../reading/recovery-probes";
 import type { PostgresServerSnapshot } from "../../snapshot";
 import type { StandbySetupParameters } from "./join-context";
 import { chooseRewindLogin } from "./resync-steps";

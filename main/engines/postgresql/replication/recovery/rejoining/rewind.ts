@@ -7,7 +7,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
-import { checkSameSystemId } from "../../history/system-identifiers";
+import { checkSameSystemId } from "../../model/history/system-identifiers";
 import { mayHostBePoweredOff, mayBePrimary } from "../role-checks";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
 import {

@@ -1,7 +1,7 @@
-import { findRepmgrRecord } from "../../repmgr/records";
+import { findRepmgrRecord } from "../repmgr/records";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../../snapshot";
-import { findSlot, getConfiguredSlot } from "../../server-lookup";
-import { chooseStandbyApplicationName } from "../../standby-names";
+import { findSlot, getConfiguredSlot } from "../../model/server-lookup";
+import { chooseStandbyApplicationName } from "../../model/standby-names";
 import { getSlotName } from "../steps";
 
 /**

@@ -5,10 +5,10 @@ import {
   parseConninfo,
   secretConninfoKeywords,
   conninfoSecretsSql,
-} from "../../conninfo";
+} from "../../reading/conninfo";
 import { buildPostgresLogin } from "../../settings";
 import type { PostgresServerSnapshot } from "../../snapshot";
-import { buildCommandAsPostgresUser } from "../../tools";
+import { buildCommandAsPostgresUser } from "../../reading/tools";
 
 /** How a server connects to its primary. */
 export interface UpstreamConnection {

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../../../contract/i18n/message";
 import type { Command } from "../../../../../remote/ssh/access";
 import { maxRelayedBytes, type Condition, type Step } from "../../../../api/recovery";
-import { findTimeline } from "../../history/timelines";
-import { walRangeFunctions } from "../../../server/wal/wal-files";
-import type { WalTail } from "../../../server/wal/wal-tail";
+import { findTimeline } from "../../model/history/timelines";
+import { walRangeFunctions } from "../../../server/model/wal/wal-files";
+import type { WalTail } from "../../../server/model/wal/wal-tail";
 import type { PostgresServerSnapshot } from "../../snapshot";
-import { buildCommandAsPostgresUser, findServerProcessesFunction } from "../../tools";
+import { buildCommandAsPostgresUser, findServerProcessesFunction } from "../../reading/tools";
 import { conditions } from "../conditions";
 import { buildFlushCommand } from "../../../../shared/control/portable-shell";
 

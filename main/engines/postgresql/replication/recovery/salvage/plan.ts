@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../../../contract/i18n/message";
 import type { Step } from "../../../../api/recovery";
 import type { LogSalvage } from "../../../../shared/safety/salvage";
-import { compareTimelines, findTimeline } from "../../history/timelines";
-import { maxWalReadBytes } from "../../../server/wal/wal-tail";
+import { compareTimelines, findTimeline } from "../../model/history/timelines";
+import { maxWalReadBytes } from "../../../server/model/wal/wal-tail";
 import { getReceivedWalPosition, type PostgresServerSnapshot } from "../../snapshot";
 import { isPausedOrDelayed } from "../candidates";
 import { conditions } from "../conditions";

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../../../contract/i18n/message";
 import type { PlanLookup } from "../../../../api/recovery";
-import { compareTimelines } from "../../history/timelines";
-import { walPageBytes } from "../../../server/wal/wal-files";
-import { describeWalGap, maxWalReadBytes, type WalTail } from "../../../server/wal/wal-tail";
-import { lookUpWal } from "../../history/stored-wal";
+import { compareTimelines } from "../../model/history/timelines";
+import { walPageBytes } from "../../../server/model/wal/wal-files";
+import { describeWalGap, maxWalReadBytes, type WalTail } from "../../../server/model/wal/wal-tail";
+import { lookUpWal } from "../../model/history/stored-wal";
 import { getReceivedWalPosition, type PostgresServerSnapshot } from "../../snapshot";
 
 /** The WAL that a failed primary has and its successor lacks. */

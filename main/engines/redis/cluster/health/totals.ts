@@ -1,0 +1,8 @@
+// Where the largest parts of this engine's totals come from.
+import type { EngineTotals } from "../../../api/totals";
+import { createRedisServerTotals } from "../../server/health/totals";
+import { topology } from "./diagnostics";
+import type messages from "../messages.en.json";
+import type { ClusterSnapshot } from "../snapshot";
+
+export const totals: EngineTotals<keyof typeof messages, ClusterSnapshot> = createRedisServerTotals(topology);
