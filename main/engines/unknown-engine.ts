@@ -15,30 +15,36 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     settings: {},
     messages: { en: {}, "zh-CN": {} },
     traits: {},
-    totals: {},
     discovery: null,
-    probes: () => ({}),
-    snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,
-    members: (members) =>
-      members.map(({ memberConfig: { member, node } }) => ({
-        member,
-        node,
-        role: createMissingMetric(reason, null),
-        figures: [],
-      })),
-    findings: {
-      "assess/EngineUnknown": {
-        level: "unknown",
-        consequences: [],
-        find: () => [{ subject: { kind: "cluster" }, facts: { engine: id }, evidence: [], unconfirmedReason: reason }],
-      },
+    reading: {
+      probes: () => ({}),
+      snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,
     },
-    balance: () => [],
-    consistency: () => ({ witnesses: [], tables: [], maps: [] }),
-    tolerance: () => [],
-    failureImpact: () => [],
-    logs: null,
-    recoveries: [],
-    evaluateCondition: createConditionEvaluator({}),
+    model: { tolerance: () => [], failureImpact: () => [] },
+    views: {
+      members: (members) =>
+        members.map(({ memberConfig: { member, node } }) => ({
+          member,
+          node,
+          role: createMissingMetric(reason, null),
+          figures: [],
+        })),
+      balance: () => [],
+      consistency: () => ({ witnesses: [], tables: [], maps: [] }),
+    },
+    health: {
+      findings: {
+        "assess/EngineUnknown": {
+          level: "unknown",
+          consequences: [],
+          find: () => [
+            { subject: { kind: "cluster" }, facts: { engine: id }, evidence: [], unconfirmedReason: reason },
+          ],
+        },
+      },
+      totals: {},
+      logs: null,
+    },
+    recovery: { actions: [], evaluateCondition: createConditionEvaluator({}) },
   });
 }

@@ -31,7 +31,7 @@ export function assessRefusing(
     const members = replayCase(opened, name).map((one) => {
       if (one.memberConfig.member !== member) return one;
       const reason = createMessage(code, { service: opened.id, node: one.memberConfig.node, problem, ...facts });
-      const probes = opened.probes(one.memberConfig);
+      const probes = opened.reading.probes(one.memberConfig);
       const readings = Object.entries(one.readings).map(([probe, reading]: [string, Reading<unknown>]) => {
         const isWire = ["postgres", "redis"].includes(probes[probe]?.ask.kind ?? "");
         return [probe, isWire ? { kind: "failed", reason, evidence: reading.evidence } : reading] as const;

@@ -169,50 +169,56 @@ export function createFakeEngine(
   return defineEngine<SettingFields, Probes, FakeClusterState>({
     ...emptyEngineDefaults,
     traits: { "fake/role.primary": ["leads"], "fake/role.stopped": ["stopped"] },
-    evaluateCondition: evaluate,
-    // The switch "NAME runs" stands for the process of the member NAME, and "NAME leads" for its role.
-    members: (now) =>
-      steps
-        .filter(({ name }) => `${name} runs` in now)
-        .map(({ name }) => ({
-          member: name,
-          node: "n1",
-          figures: [],
-          role: createMetricWithValue(
-            now[`${name} leads`]
-              ? "fake/role.primary"
-              : now[`${name} runs`]
-                ? "fake/role.running"
-                : "fake/role.stopped",
-            "text",
-            "switches",
-          ),
-        })),
-    recoveries: [
-      {
-        action: "fake/turn-all-on",
-        baseEffect: "interruption",
-        answers: [],
-        verifyWithinMs: 1_500,
-        blockers: () => [],
-        targets: () => [{ target: "n1", blockers: [] }],
-        plan: (now) => ({
-          steps: planned,
-          warnings: steps.flatMap(({ warnings = [] }) => warnings),
-          deferredFences: steps
-            .filter((one) => one.isFencedLater)
-            .map(({ name }) => ({ action: "fake/fence", member: name, node: "n1" })),
-          effects: steps.flatMap(({ effects = [] }) => effects),
-          assumptions: [
-            ...areSet(assumptions),
-            ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true)),
-          ],
-          goal: steps
-            .filter(({ reverses }) => !steps.some(({ name, isTemporary }) => isTemporary && name === reverses))
-            .map(({ name, isTemporary }) => createSwitchCondition(name, !isTemporary)),
-        }),
-      },
-    ],
+    views: {
+      ...emptyEngineDefaults.views,
+      // The switch "NAME runs" stands for the process of the member NAME, and "NAME leads" for its role.
+      members: (now) =>
+        steps
+          .filter(({ name }) => `${name} runs` in now)
+          .map(({ name }) => ({
+            member: name,
+            node: "n1",
+            figures: [],
+            role: createMetricWithValue(
+              now[`${name} leads`]
+                ? "fake/role.primary"
+                : now[`${name} runs`]
+                  ? "fake/role.running"
+                  : "fake/role.stopped",
+              "text",
+              "switches",
+            ),
+          })),
+    },
+    recovery: {
+      ...emptyEngineDefaults.recovery,
+      actions: [
+        {
+          action: "fake/turn-all-on",
+          baseEffect: "interruption",
+          answers: [],
+          verifyWithinMs: 1_500,
+          blockers: () => [],
+          targets: () => [{ target: "n1", blockers: [] }],
+          plan: (now) => ({
+            steps: planned,
+            warnings: steps.flatMap(({ warnings = [] }) => warnings),
+            deferredFences: steps
+              .filter((one) => one.isFencedLater)
+              .map(({ name }) => ({ action: "fake/fence", member: name, node: "n1" })),
+            effects: steps.flatMap(({ effects = [] }) => effects),
+            assumptions: [
+              ...areSet(assumptions),
+              ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true)),
+            ],
+            goal: steps
+              .filter(({ reverses }) => !steps.some(({ name, isTemporary }) => isTemporary && name === reverses))
+              .map(({ name, isTemporary }) => createSwitchCondition(name, !isTemporary)),
+          }),
+        },
+      ],
+      evaluateCondition: evaluate,
+    },
   });
 }
 

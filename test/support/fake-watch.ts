@@ -35,9 +35,9 @@ export function readState(id) {
   const state = engine.open((one) => {
     const members = replayCase(one, name);
     const poll = pollMembers(one, name, members, lostHosts);
-    const positions = one.listPositions?.(one.snapshot(members)) ?? [];
+    const positions = one.model.listPositions?.(one.reading.snapshot(members)) ?? [];
     return changeState(
-      { ...poll, causeRules: one.health, positions, staleAfter: () => 30_000 },
+      { ...poll, causeRules: one.health.rules, positions, staleAfter: () => 30_000 },
       { nodes, tookMs: 100 },
     );
   });

@@ -46,14 +46,16 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
       forget: (who: RegExp) =>
         change(who, ({ memberConfig, readings }) => ({
           readings: Object.fromEntries(
-            Object.entries(readings).filter(([probe]) => probe in opened.probes(memberConfig)),
+            Object.entries(readings).filter(([probe]) => probe in opened.reading.probes(memberConfig)),
           ),
         })),
       answer: (who: RegExp, probe: string, raw: string) =>
         change(who, (one) => ({
           readings: {
             ...one.readings,
-            [probe]: parseProbeResponse(opened.probes(one.memberConfig)[probe], raw, () => describe(one, probe)),
+            [probe]: parseProbeResponse(opened.reading.probes(one.memberConfig)[probe], raw, () =>
+              describe(one, probe),
+            ),
           },
         })),
       fail: (who: RegExp, probes: readonly string[], code: UntypedValue, facts = {}) =>
@@ -82,7 +84,7 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
       kill: (who: RegExp) => {
         for (const { memberConfig } of members.filter((one) => who.test(one.memberConfig.member))) {
           const own = new RegExp(`^${memberConfig.member}$`);
-          const calls = Object.entries<UntypedValue>(opened.probes(memberConfig)).filter(
+          const calls = Object.entries<UntypedValue>(opened.reading.probes(memberConfig)).filter(
             ([, { ask }]) =>
               !["read", "run"].includes(ask.kind) && (ask.service !== "ZooKeeper" || engine.id === "zookeeper"),
           );
@@ -92,7 +94,8 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
             "ssh/dial-refused",
             { problem: "Connection refused" },
           );
-          if ("liveness" in opened.probes(memberConfig)) api.answer(own, "liveness", describeMissingProcess(engine.id));
+          if ("liveness" in opened.reading.probes(memberConfig))
+            api.answer(own, "liveness", describeMissingProcess(engine.id));
         }
         return api;
       },
@@ -106,10 +109,12 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
         }
       },
       names: (): string[] => members.map(({ memberConfig }) => memberConfig.member),
-      snapshot: () => opened.snapshot(members),
+      snapshot: () => opened.reading.snapshot(members),
       assess: (shared?: Assessment["findings"]): Assessment => assessMembers(opened, name, members, undefined, shared),
       plan: (action: string, target: string) =>
-        opened.recoveries.find((one: UntypedValue) => one.action === action).plan(opened.snapshot(members), target),
+        opened.recovery.actions
+          .find((one: UntypedValue) => one.action === action)
+          .plan(opened.reading.snapshot(members), target),
     };
     return api;
   });
@@ -134,4 +139,4 @@ export const listBlockerCodes = ({ recoveries }: Assessment, action: string, tar
 };
 
 export const explainLogLine = (engine: AnyEngine, line: string): string | undefined =>
-  engine.open(({ logs }) => logs?.patterns.find(({ pattern }) => pattern.test(line))?.code);
+  engine.open(({ health }) => health.logs?.patterns.find(({ pattern }) => pattern.test(line))?.code);

@@ -112,7 +112,7 @@ export function simulateFlinkCluster(clockOffsetMs = 0) {
   const poll = (): Promise<Assessment> =>
     flink.open(async (engine) => {
       const recorded = replayCase(engine, "healthy");
-      const { ask, series, parse } = engine.probes(recorded[0]!.memberConfig)["report"]!;
+      const { ask, series, parse } = engine.reading.probes(recorded[0]!.memberConfig)["report"]!;
       const { report } = await take(
         { node: "f1" } as HostSshClient,
         leader,
@@ -139,7 +139,7 @@ export function simulateFlinkCluster(clockOffsetMs = 0) {
             memory,
           };
         });
-      memory = engine.remember?.(engine.snapshot(listMembers())).value;
+      memory = engine.reading.remember?.(engine.reading.snapshot(listMembers())).value;
       return assessMembers(engine, "healthy", listMembers());
     });
   return cluster;

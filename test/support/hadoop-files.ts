@@ -44,7 +44,7 @@ export function giveFiles(engine, byMember: Record<string, HadoopFiles>, outputs
       const configurationDirectory = mkdtempSync(join(tmpdir(), "hadoop-"));
       writeHadoopFiles(configurationDirectory, files);
       const memberConfig = { ...one.memberConfig, settings: { ...one.memberConfig.settings, configurationDirectory } };
-      const [probes, readings] = [engine.open((opened) => opened.probes(memberConfig)), { ...one.readings }];
+      const [probes, readings] = [engine.open((opened) => opened.reading.probes(memberConfig)), { ...one.readings }];
       for (const name of ["siteFiles", "namedFiles"]) {
         const { script } = probes[name].buildQuery?.(readings) ?? probes[name].ask;
         outputs.push(execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }));

@@ -9,7 +9,7 @@ const zone = [{ fromMs: 0, offsetMs: 0, name: "UTC" }];
 
 export function parseLog(engine, member, text) {
   const origin = { member, node: member, kind: "file", clockOffsetMs: 0, zone };
-  return engine.open(({ logs }) => parseLogLines(text, logs, origin));
+  return engine.open(({ health }) => parseLogLines(text, health.logs, origin));
 }
 
 export function createServer(member, rest = {}) {
@@ -40,7 +40,7 @@ export function createInquiry(engine, finding, { servers, snapshot = null, logs 
       return Promise.resolve({ ...excerpt, memory: world.memory });
     },
     explainContent: async (content) =>
-      (await engine.open((one) => one.diagnostics?.explainContent?.(inquiry, content))) ?? null,
+      (await engine.open((one) => one.health.diagnostics?.explainContent?.(inquiry, content))) ?? null,
   };
   return inquiry;
 }
@@ -60,7 +60,7 @@ export function examineAfter(inquiry, found, facts = {}) {
 
 /** Returns the diagnosis of a finding, or undefined if it has no checks. */
 export async function diagnoseFinding(engine, finding, world) {
-  const checks = engine.open(({ diagnostics = {}, health }) => {
+  const checks = engine.open(({ health: { diagnostics = {}, rules: health } }) => {
     const { kind } = health.find(({ code }) => code === finding.code) ?? {};
     return findInvestigation(diagnostics, { kind, ...finding });
   });

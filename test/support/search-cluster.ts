@@ -25,7 +25,7 @@ export function enlargeSearchCluster(nodeCount: number, copyCount: number): Unty
   });
   const identities = [...recorded, ...added].map(({ readings }) => readings.identity.value);
   const { state, rows } = generateLists(identities, copyCount);
-  const probes = engine.probes(master.memberConfig);
+  const probes = engine.reading.probes(master.memberConfig);
   const reread = (probe: string, heading: string, body: unknown) => ({
     ...master.readings[probe],
     value: probes[probe].parse(`${heading}HTTP/1.1 200 OK\n\n${JSON.stringify(body)}`),

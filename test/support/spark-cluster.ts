@@ -52,7 +52,11 @@ export function simulateSparkCluster(caseName = "healthy") {
     silentWorkers: [] as number[],
     answer: (who: string, probe: string, raw: string) => {
       const { memberConfig, readings } = recorded.find((one) => one.memberConfig.member === who);
-      readings[probe] = parseProbeResponse(engine.probes(memberConfig)[probe], raw, () => readings[probe].evidence);
+      readings[probe] = parseProbeResponse(
+        engine.reading.probes(memberConfig)[probe],
+        raw,
+        () => readings[probe].evidence,
+      );
     },
     loseExecutor: (removeReason: string, agoMs = 0) =>
       bodies["/allexecutors"].push({ ...lostExecutor, removeReason, removeTime: formatTime(agoMs) }),
@@ -78,7 +82,7 @@ export function simulateSparkCluster(caseName = "healthy") {
       for (const [at, worker] of master.workers.entries())
         if (!cluster.silentWorkers.includes(at)) worker.lastheartbeat = clock.nowMs();
       for (const one of master.activeapps) one.duration = clock.nowMs() - one.starttime;
-      const probes = engine.probes(leader.memberConfig);
+      const probes = engine.reading.probes(leader.memberConfig);
       const taken = await take(
         { node } as HostSshClient,
         member,
@@ -96,7 +100,7 @@ export function simulateSparkCluster(caseName = "healthy") {
         ]);
         return { ...one, readings: Object.fromEntries(readings), memory };
       });
-      memory = engine.remember(engine.snapshot(members)).value;
+      memory = engine.reading.remember(engine.reading.snapshot(members)).value;
       return assessMembers(engine, caseName, members);
     },
   };

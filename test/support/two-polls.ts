@@ -17,7 +17,7 @@ export function pollTwice(anyEngine, name: string, edits, settings = {}) {
   const engine = anyEngine.open((one) => one);
   const members = replayCase(engine, name).map((recorded) => {
     const memberConfig = { ...recorded.memberConfig, settings: { ...recorded.memberConfig.settings, ...settings } };
-    const probes = engine.probes(memberConfig);
+    const probes = engine.reading.probes(memberConfig);
     const [previous, readings] = [0, 1].map((poll) => {
       const entries = Object.entries(recorded.readings).map(([probe, reading]) => {
         const evidence = { ...reading.evidence, takenAt: reading.evidence.takenAt + (poll - 1) * 10_000 };
@@ -29,8 +29,8 @@ export function pollTwice(anyEngine, name: string, edits, settings = {}) {
     });
     return { ...recorded, memberConfig, previous, readings };
   });
-  const snapshot = engine.snapshot(members);
-  const [{ counters, operations, notes }] = engine.activity(snapshot);
+  const snapshot = engine.reading.snapshot(members);
+  const [{ counters, operations, notes }] = engine.activity.describeServers(snapshot);
   return {
     snapshot,
     counters: counters.value,

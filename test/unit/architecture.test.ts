@@ -69,6 +69,42 @@ it("main has the nine layers, and no other folder", () => {
   expect(folders.map(({ name }) => name)).toEqual(layers.toSorted());
 });
 
+describe("an engine's folder", () => {
+  /** The parts of `EngineDefinition`. An optional one that needs only one file may be that file. */
+  const parts = ["discovery", "reading", "model", "views", "health", "recovery"];
+  const optionalParts = ["clients", "activity", "platform", "jobs", "backups", "verify"];
+  const sharedFiles = /^(?:README\.md|(?:index|settings|snapshot|traits|codes\.d)\.ts|messages\.[\w.-]+)$/;
+  const neededFiles = [
+    "index.ts",
+    "snapshot.ts",
+    "traits.ts",
+    "reading/probes.ts",
+    "views/metrics.ts",
+    "health/findings.ts",
+    "health/totals.ts",
+  ];
+  const isAllowed = (name) =>
+    sharedFiles.test(name) || parts.includes(name) || optionalParts.includes(name.replace(/\.ts$/, ""));
+  const folders = [...new Set(product.map(getEngineFolder))].filter(
+    (one) => ![undefined, "api", "shared"].includes(one),
+  );
+
+  it.each(folders)("has only the names of the interface's parts in %s", (folder) => {
+    expect(readdirSync(`main/engines/${folder}`).filter((name) => !isAllowed(name))).toEqual([]);
+  });
+
+  it.each(folders.filter((one) => !one.endsWith("/server")))(
+    "has the files that every engine needs in %s",
+    (folder) => {
+      expect(neededFiles.filter((file) => !product.includes(`main/engines/${folder}/${file}`))).toEqual([]);
+    },
+  );
+
+  it("may not have another name at its top", () => {
+    expect(["probes.ts", "health.ts", "readings", "backups.ts"].filter(isAllowed)).toEqual(["backups.ts"]);
+  });
+});
+
 it.each(Object.entries(rules))("%s", (_, forbids) => {
   const found = product.flatMap((from) =>
     imports.get(from).flatMap((to) => (forbids(from, to) ? `${from}: ${to}` : [])),
@@ -86,7 +122,7 @@ it.each([
   ["main/engines/redis/cluster/index.ts", "main/engines/redis/sentinel/snapshot"],
   ["main/engines/etcd/index.ts", "main/engines/redis/server/settings"],
   ["main/reporting/alerts/track.ts", "main/engines/etcd/index"],
-  ["main/engines/linux/health.ts", "node:fs"],
+  ["main/engines/linux/health/findings.ts", "node:fs"],
   ["main/monitor/assess/assess.ts", "main/base/store/state"],
   ["main/recovery/runner/runner.ts", "main/remote/ssh/access"],
   ["main/fleet/inventory/logins.ts", "main/base/migrations/format-4/run"],

@@ -27,7 +27,9 @@ RunsWithZooKeeper SlotLost StartsReadOnly SwitchoverPending SystemIdentifierDiff
 it("guesses no cause in the remedy of a finding or a log line", () => {
   const all = [hostMonitoringEngine, ...engines];
   // The reason why something cannot be read is shown with such a finding.
-  const doubts = all.flatMap((one) => one.open(({ health }) => health.filter(({ level }) => level === "unknown")));
+  const doubts = all.flatMap((one) =>
+    one.open(({ health }) => health.rules.filter(({ level }) => level === "unknown")),
+  );
   const common = Object.keys(catalogues.en).filter((code) =>
     /^(?:access|assess|limit|logs|problem)\/[A-Z]\w+$/.test(code),
   );

@@ -25,23 +25,27 @@ export async function benchCassandra(times: number): Promise<void> {
     const engine = opened as unknown as CassandraEngine;
     const members = buildMembers(engine);
     const measureWork = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
-    const snapshot = engine.snapshot(members);
-    const [map] = engine.consistency(snapshot).maps;
+    const snapshot = engine.reading.snapshot(members);
+    const [map] = engine.views.consistency(snapshot).maps;
     if (map?.owners.length !== nodeCount || map.whatIf.length !== nodeCount + 1)
       throw new Error("the ring is incomplete");
-    if (engine.failureImpact(snapshot, new Set()).length !== nodeCount)
+    if (engine.model.failureImpact(snapshot, new Set()).length !== nodeCount)
       throw new Error("not every node is answered for");
     const all = [
-      await measureWork("to merge the reports of all nodes", () => engine.snapshot(members)),
+      await measureWork("to merge the reports of all nodes", () => engine.reading.snapshot(members)),
       await measureWork("to draw the ring, with the data moved by a join or a leave", () =>
-        engine.consistency(snapshot),
+        engine.views.consistency(snapshot),
       ),
-      await measureWork("to predict the impact of losing each node", () => engine.failureImpact(snapshot, new Set())),
-      await measureWork("to compute the fault tolerance of each keyspace and level", () => engine.tolerance(snapshot)),
+      await measureWork("to predict the impact of losing each node", () =>
+        engine.model.failureImpact(snapshot, new Set()),
+      ),
+      await measureWork("to compute the fault tolerance of each keyspace and level", () =>
+        engine.model.tolerance(snapshot),
+      ),
       // Each run uses a new snapshot object, because computed results are cached per snapshot.
       await measureWork("to list the targets of each recovery", () => {
         const fresh = { ...snapshot };
-        return engine.recoveries.map((recovery) => [recovery.blockers(fresh), recovery.targets(fresh)]);
+        return engine.recovery.actions.map((recovery) => [recovery.blockers(fresh), recovery.targets(fresh)]);
       }),
       await measureWork("to preview which ranges move where when one leaves", () =>
         decommissionNode.plan(snapshot, "n7"),

@@ -22,18 +22,18 @@ export async function benchHdfs(times: number): Promise<void> {
     const engine = opened as unknown as HdfsEngine;
     const recorded = replayCase(engine, "healthy");
     const answer = buildLargeResponse();
-    const probe = engine.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
+    const probe = engine.reading.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
     if (probe === undefined) throw new Error("the NameNode has no JMX probe");
     const members = buildMembers(recorded, probe.parse(answer));
     const assessCluster = (): number => {
-      const snapshot = engine.snapshot(members);
-      const found = engine.health.flatMap((rule) => rule.find(snapshot)).length;
-      engine.members(snapshot);
-      engine.balance(snapshot);
-      engine.consistency(snapshot);
-      engine.tolerance(snapshot);
-      engine.failureImpact(snapshot, new Set());
-      for (const recovery of engine.recoveries) recovery.targets(snapshot);
+      const snapshot = engine.reading.snapshot(members);
+      const found = engine.health.rules.flatMap((rule) => rule.find(snapshot)).length;
+      engine.views.members(snapshot);
+      engine.views.balance(snapshot);
+      engine.views.consistency(snapshot);
+      engine.model.tolerance(snapshot);
+      engine.model.failureImpact(snapshot, new Set());
+      for (const recovery of engine.recovery.actions) recovery.targets(snapshot);
       return found;
     };
     if (assessCluster() !== 0) throw new Error("the healthy cluster has findings");
@@ -60,7 +60,7 @@ export function buildLargeHdfs(count: number): Members {
   return hdfs.open((opened) => {
     const engine = opened as unknown as HdfsEngine;
     const recorded = replayCase(engine, "healthy");
-    const probe = engine.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
+    const probe = engine.reading.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
     return buildMembers(recorded, probe?.parse(buildLargeResponse(count)), count);
   });
 }

@@ -53,7 +53,7 @@ export async function benchKafka(times: number): Promise<void> {
     const uneven = await measureWork("to assess the cluster and plan moves to an empty broker", () =>
       assessCluster(engine, members),
     );
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     const measurePlan = (name: string, { plan }: RecoveryAction<KafkaSnapshot>, target: string) =>
       measureWork(name, () => {
         if (plan(snapshot, target).steps.length === 0) throw new Error(`nothing is planned ${name}`);

@@ -21,7 +21,7 @@ await withPractice({ action, hostCount: hosts === undefined ? undefined : Number
 });
 
 function findStartProblem(): string | null {
-  const actions = engines.flatMap((engine) => engine.open(({ recoveries }) => recoveries.map((one) => one.action)));
+  const actions = engines.flatMap((engine) => engine.open(({ recovery }) => recovery.actions.map((one) => one.action)));
   if (!actions.includes(action)) return `Specify one of these recoveries:\n${actions.join("\n")}`;
   if (hosts !== undefined && !/^\d+$/.test(hosts))
     return `The second argument must be the number of hosts, not "${hosts}".`;

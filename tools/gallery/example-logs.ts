@@ -13,7 +13,7 @@ export function buildFakeLogs(clusterId: string, isFollowed: boolean): RequestOu
   const takenAt = getGalleryTimeMs();
   const { members } = buildCaseCluster(clusterId);
   const text = readFileSync("test/unit/monitor/logs/postgresql-15-promoted-then-diverged.log", "utf8");
-  const lines = getCaseEngine("postgresql/healthy").open(({ logs }) =>
+  const lines = getCaseEngine("postgresql/healthy").open(({ health: { logs } }) =>
     members.flatMap(({ member, node }, place) =>
       logs === null || isFollowed
         ? []
@@ -63,7 +63,7 @@ export function buildFakeLogPatterns({
       lines: lines.filter((line) => line.member === source.member),
       problem: source.reason,
       memory: undefined,
-      declared: getCaseEngine(clusterId).open(({ logs }) => logs),
+      declared: getCaseEngine(clusterId).open(({ health }) => health.logs),
     }));
   return buildPatternReport(logs, takenAt - periodMs, takenAt);
 }

@@ -19,14 +19,14 @@ import { describeHostStop } from "../../main/operations/readiness/host-stop";
 
 export function observeCase(clusterId: string, nowMs: number): ObservedCluster {
   return getCaseEngine(clusterId).open((engine) => {
-    const snapshot = engine.snapshot(replayCase(engine, getCaseName(clusterId)));
+    const snapshot = engine.reading.snapshot(replayCase(engine, getCaseName(clusterId)));
     return {
       cluster: buildCaseCluster(clusterId),
       assessment: buildCaseAssessment(clusterId, nowMs),
       dependencies: [],
       unmonitored: [],
-      predictImpacts: (ended) => engine.failureImpact(snapshot, ended),
-      survivesWithout: (service, ended) => engine.survivesWithout?.(snapshot, service, ended) ?? false,
+      predictImpacts: (ended) => engine.model.failureImpact(snapshot, ended),
+      survivesWithout: (service, ended) => engine.platform?.survivesWithout?.(snapshot, service, ended) ?? false,
     };
   });
 }

@@ -43,7 +43,7 @@ export async function buildRecordedPlan(
     observer: {
       observe: (engine) =>
         Promise.resolve({
-          snapshot: engine.snapshot(replayCase(engine, getCaseName(clusterId))),
+          snapshot: engine.reading.snapshot(replayCase(engine, getCaseName(clusterId))),
           takenAt: clock.nowMs(),
         }),
     },

@@ -132,7 +132,10 @@ export function replayCase<F extends SettingFields, P extends Probes>(
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
   const before = hasPrevious ? replayUnchanged(engine, name, previousPrefix) : [];
   const current = alter === asRecorded ? replayUnchanged(engine, name, "") : replayPoll(engine, name, "", alter);
-  const memory = hasPrevious && engine.remember ? { memory: engine.remember(engine.snapshot(before)).value } : {};
+  const memory =
+    hasPrevious && engine.reading.remember
+      ? { memory: engine.reading.remember(engine.reading.snapshot(before)).value }
+      : {};
   return current.map((now) => {
     const previous = before.find(
       ({ memberConfig }) =>
@@ -167,7 +170,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
     const memberConfig = buildMemberConfig(engine, member);
-    const readings = Object.entries(engine.probes(memberConfig)).map(
+    const readings = Object.entries(engine.reading.probes(memberConfig)).map(
       ([name, probe]): readonly [string, Reading<unknown>] => {
         const taken = probes[getStoredProbeName(name)];
         if (taken === undefined) return [name, createUnrecordedReading(member.node, member.member, name)];

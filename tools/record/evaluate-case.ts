@@ -109,7 +109,7 @@ export function evaluateCase<F extends SettingFields, P extends Probes, S>(
   const assessment = assessMembers(engine, name, members);
   // Whether a set-up is offered does not depend on the state of a cluster.
   const offers = assessment.recoveries.filter(
-    ({ action }) => !engine.recoveries.some((one) => one.action === action && one.isSetup),
+    ({ action }) => !engine.recovery.actions.some((one) => one.action === action && one.isSetup),
   );
   return {
     level: assessment.level,
@@ -147,7 +147,7 @@ export function evaluateCase<F extends SettingFields, P extends Probes, S>(
         },
       ]),
     ),
-    plans: describePlans(engine.recoveries, engine.snapshot(members), offers),
+    plans: describePlans(engine.recovery.actions, engine.reading.snapshot(members), offers),
   };
 }
 
@@ -191,7 +191,7 @@ export function rebuildProblems(
   const engine = findEngineById(assessment.engine);
   const poll: Poll = {
     assessment: { ...assessment, findings: [...assessment.findings, ...assessment.setAside], setAside: [] },
-    causeRules: engine?.open(({ health }): Poll["causeRules"] => health) ?? [],
+    causeRules: engine?.open(({ health }): Poll["causeRules"] => health.rules) ?? [],
     isUpstreamLost,
     heardLeader: null,
     staleAfter: () => assessment.staleAfterMs,

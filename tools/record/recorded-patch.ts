@@ -24,7 +24,7 @@ export type RecordedCluster = ObservedCluster & ClusterView;
 export function observeRecording(anyEngine: AnyEngine, poll: string | readonly object[], suffix = ""): RecordedCluster {
   return anyEngine.open((engine) => {
     const recorded =
-      typeof poll === "string" ? replayCase(engine, poll) : (poll as Parameters<typeof engine.snapshot>[0]);
+      typeof poll === "string" ? replayCase(engine, poll) : (poll as Parameters<typeof engine.reading.snapshot>[0]);
     const members = recorded.map((one) => ({
       ...one,
       memberConfig: { ...one.memberConfig, node: one.memberConfig.node + suffix },
@@ -33,7 +33,7 @@ export function observeRecording(anyEngine: AnyEngine, poll: string | readonly o
     const nodes = [...new Set(saved.map(({ node }) => node))].map((node) => ({ node, login: { host: node } }));
     const name = engine.id + suffix;
     const cluster = { clusterId: name, name, engine: engine.id, nodes, members: saved, addedAt: 0 };
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     const assessment = hostMonitoringEngine.open((host) =>
       buildProblemsAlone(
         assessPoll({
@@ -49,8 +49,8 @@ export function observeRecording(anyEngine: AnyEngine, poll: string | readonly o
       engine,
       dependencies: [],
       unmonitored: [],
-      predictImpacts: (ended) => engine.failureImpact(snapshot, ended),
-      survivesWithout: (service, ended) => engine.survivesWithout?.(snapshot, service, ended) ?? false,
+      predictImpacts: (ended) => engine.model.failureImpact(snapshot, ended),
+      survivesWithout: (service, ended) => engine.platform?.survivesWithout?.(snapshot, service, ended) ?? false,
       inspectBoots: () => Promise.resolve([]),
     };
   });

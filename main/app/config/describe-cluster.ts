@@ -18,7 +18,7 @@ import type { InstallationState } from "./state";
 import { describeTasks } from "./tasks";
 
 export function hasShapes(cluster: Cluster): boolean {
-  return findEngine(cluster).open((engine) => engine.hasShapes === true);
+  return findEngine(cluster).open((engine) => engine.reading.hasShapes === true);
 }
 
 export function describeCluster(

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import type { AnyEngine, EngineMemory } from "../../engines/api/engine";
+import type { AnyEngine } from "../../engines/api/engine";
+import type { EngineMemory } from "../../engines/api/parts/reading";
 import { recallLastLeader } from "../../engines/shared/safety/last-leader";
 import type { StateStore } from "../../base/store/state";
 
@@ -54,12 +55,15 @@ export function addMemoryToSnapshots(engine: AnyEngine, findMemory: () => unknow
     ...engine,
     open: (use) =>
       engine.open((opened) => {
-        if (opened.remember === undefined) return use(opened);
+        if (opened.reading.remember === undefined) return use(opened);
         return use({
           ...opened,
-          snapshot: (members) => {
-            const memory = findMemory();
-            return opened.snapshot(members.map((one) => ({ ...one, memory })));
+          reading: {
+            ...opened.reading,
+            snapshot: (members) => {
+              const memory = findMemory();
+              return opened.reading.snapshot(members.map((one) => ({ ...one, memory })));
+            },
           },
         });
       }),

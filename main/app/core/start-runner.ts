@@ -78,7 +78,7 @@ export function startRecoveryRunner(
         access,
         cluster,
         host,
-        getEngineForCluster(cluster).open(({ greeting }) => greeting),
+        getEngineForCluster(cluster).open(({ clients }) => clients?.greeting),
       ),
     listSignsOfLife: (cluster, claim) => listSignsOfLife(access, getEngineForCluster(cluster), cluster, claim),
     newId: randomUUID,

@@ -46,66 +46,67 @@ export const elasticsearch = defineEngine({
   settings: searchSettings,
   messages: mergeWithSharedMessages("elasticsearch", { en, "zh-CN": zhCN }),
   traits,
-  findings,
-  totals,
   discovery: searchDiscovery,
-  keyMetrics,
-  versions: {
-    // 7.10 is the first with hidden indices, indexing pressure and voting exclusions by ID, and OpenSearch descends from it.
-    products: {
-      Elasticsearch: { reads: ["7.10", "9"], recovers: ["7.10", "9"] },
-      OpenSearch: { reads: ["1", "3"], recovers: ["1", "3"] },
+  reading: {
+    probes: createSearchProbes,
+    snapshot: buildSearchSnapshot,
+    remember: ({ memory }) => memory,
+    versions: {
+      // 7.10 is the first with hidden indices, indexing pressure and voting exclusions by ID, and OpenSearch descends from it.
+      products: {
+        Elasticsearch: { reads: ["7.10", "9"], recovers: ["7.10", "9"] },
+        OpenSearch: { reads: ["1", "3"], recovers: ["1", "3"] },
+      },
+      reported: ({ nodes }) =>
+        nodes.flatMap(({ member, identity, memberConfig }) => {
+          const [product, version] = [products[getProduct(memberConfig.settings)].name, getValue(identity)?.version];
+          return version === undefined ? [] : [{ member, product, version, evidence: identity.evidence.id }];
+        }),
+      isVersionIndependent: (action) => action === restartNode.action || action === stopCluster.action,
     },
-    reported: ({ nodes }) =>
-      nodes.flatMap(({ member, identity, memberConfig }) => {
-        const [product, version] = [products[getProduct(memberConfig.settings)].name, getValue(identity)?.version];
-        return version === undefined ? [] : [{ member, product, version, evidence: identity.evidence.id }];
-      }),
-    isVersionIndependent: (action) => action === restartNode.action || action === stopCluster.action,
   },
-  probes: createSearchProbes,
-  snapshot: buildSearchSnapshot,
-  activity: listSearchActivity,
-  limits: listSearchLimits,
-  remember: ({ memory }) => memory,
-  members: listSearchMembers,
-  drawing: drawTiers,
-  peerLinks: ({ nodes, master }) =>
-    listPossibleLeaders(nodes.filter(isMasterEligible), (node) => node === master).flatMap((leader) => {
-      const address = findTransportAddress(leader);
-      const followers = nodes.filter((node) => node.node !== leader.node && isMasterEligible(node));
-      return address === null ? [] : listLinksToLeader(followers, leader, address);
-    }),
-  listEndpoints: listHttpPorts,
-  canary: searchCanary,
-  diagnostics: searchDiagnostics,
-  dismissalSetting: "dismissedFindings",
-  balance: assessSearchBalance,
-  readLoad: readNodeLoad,
-  moves: listShardTransfers,
-  consistency: assessSearchConsistency,
-  comparison: () => searchComparison,
-  tolerance: computeSearchTolerance,
-  inspectReboot: inspectSearchReboot,
-  failureImpact: assessSearchFailureImpact,
+  model: {
+    tolerance: computeSearchTolerance,
+    failureImpact: assessSearchFailureImpact,
+    peerLinks: ({ nodes, master }) =>
+      listPossibleLeaders(nodes.filter(isMasterEligible), (node) => node === master).flatMap((leader) => {
+        const address = findTransportAddress(leader);
+        const followers = nodes.filter((node) => node.node !== leader.node && isMasterEligible(node));
+        return address === null ? [] : listLinksToLeader(followers, leader, address);
+      }),
+    inspectReboot: inspectSearchReboot,
+  },
+  views: {
+    members: listSearchMembers,
+    keyMetrics,
+    drawing: drawTiers,
+    balance: assessSearchBalance,
+    moves: listShardTransfers,
+    consistency: assessSearchConsistency,
+  },
+  health: { findings, totals, diagnostics: searchDiagnostics, logs: searchLogs, dismissalSetting: "dismissedFindings" },
+  recovery: {
+    actions: [
+      startCluster,
+      restartNode,
+      moveMaster,
+      rollingRestart,
+      enableAllocation,
+      retryAllocation,
+      removeIndexFilter,
+      clearDiskBlock,
+      drainNode,
+      returnNode,
+      clearVotingExclusions,
+      acceptStalePrimary,
+      stopCluster,
+    ],
+    evaluateCondition: createConditionEvaluator(searchEvaluators),
+    safety: searchSafetyFacts,
+    preflight: { routine: [restartNode.action, moveMaster.action, rollingRestart.action] },
+  },
+  clients: { listEndpoints: listHttpPorts, canary: searchCanary },
+  activity: { describeServers: listSearchActivity, limits: listSearchLimits, readLoad: readNodeLoad },
   backups: { tools: ["snapshot-repository"], describe: describeRepositories },
-  logs: searchLogs,
-  recoveries: [
-    startCluster,
-    restartNode,
-    moveMaster,
-    rollingRestart,
-    enableAllocation,
-    retryAllocation,
-    removeIndexFilter,
-    clearDiskBlock,
-    drainNode,
-    returnNode,
-    clearVotingExclusions,
-    acceptStalePrimary,
-    stopCluster,
-  ],
-  safety: searchSafetyFacts,
-  preflight: { routine: [restartNode.action, moveMaster.action, rollingRestart.action] },
-  evaluateCondition: createConditionEvaluator(searchEvaluators),
+  verify: searchComparison,
 });

@@ -1,7 +1,7 @@
 import { type Message, createMessage } from "../../../contract/i18n/message";
 import type { Reachability } from "../../../contract/model/health";
 import type { Reading, Readings } from "../../remote/probe/probe";
-import type { EngineMemory } from "../api/engine";
+import type { EngineMemory } from "../api/parts/reading";
 import type { MemberProbeResults } from "../api/member";
 import {
   type UnresponsiveMemberState,

@@ -1,4 +1,4 @@
-import type { MemberDependencies } from "../api/engine";
+import type { MemberDependencies } from "../api/parts/platform";
 import { getMemberKind, type FlinkMemberConfig } from "./settings";
 
 /** On YARN, Flink also keeps its own files in the default file system, which is normally HDFS. */

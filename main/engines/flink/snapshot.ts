@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../remote/probe/probe";
-import type { EngineMemory } from "../api/engine";
+import type { EngineMemory } from "../api/parts/reading";
 import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";

@@ -36,58 +36,58 @@ export const hbase = defineEngine({
   settings: hbaseSettings,
   messages: mergeWithSharedMessages("hbase", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
-  findings,
-  totals,
-  startRank: 60,
   discovery: hbaseDiscovery,
-  keyMetrics,
-  probes: createHbaseProbes,
-  snapshot: buildHbaseSnapshot,
-  activity: listHbaseActivity,
-  versions: {
-    products: { HBase: { reads: ["2.2", "2.6"], recovers: ["2.2", "2.6"] } },
-    reported: ({ leader, starting }) => {
-      const { member = "", readings } = leader ?? starting?.master ?? {};
-      const status = readings?.status;
-      return status?.kind === "value"
-        ? [{ member, product: "HBase", version: status.value.version, evidence: status.evidence.id }]
-        : [];
+  reading: {
+    probes: createHbaseProbes,
+    snapshot: buildHbaseSnapshot,
+    remember: ({ memory }) => memory,
+    versions: {
+      products: { HBase: { reads: ["2.2", "2.6"], recovers: ["2.2", "2.6"] } },
+      reported: ({ leader, starting }) => {
+        const { member = "", readings } = leader ?? starting?.master ?? {};
+        const status = readings?.status;
+        return status?.kind === "value"
+          ? [{ member, product: "HBase", version: status.value.version, evidence: status.evidence.id }]
+          : [];
+      },
+      // Only the active Master tells the version, so a daemon that is down must be startable without it.
+      isVersionIndependent: (action, target, snapshot) =>
+        action === restartDaemon.action
+          ? ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? "")
+          : [startCluster, stopCluster].some((one) => one.action === action),
     },
-    // Only the active Master tells the version, so a daemon that is down must be startable without it.
-    isVersionIndependent: (action, target, snapshot) =>
-      action === restartDaemon.action
-        ? ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? "")
-        : [startCluster, stopCluster].some((one) => one.action === action),
   },
-  remember: ({ memory }) => memory,
-  members: listHbaseMembers,
-  drawing: ({ daemons }) => ({
-    figures: ["hbase/figure.regions"],
-    parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
-  }),
-  dependencies: listHbaseDependencies,
-  balance: assessHbaseBalance,
-  consistency: assessHbaseConsistency,
-  comparison: () => hbaseComparison,
-  tolerance: assessHbaseTolerance,
-  failureImpact: assessHbaseFailureImpact,
-  logs: hbaseLogs,
-  client: describeHbaseShell,
-  listEndpoints: listHbaseEndpoints,
-  diagnostics: hbaseDiagnostics,
-  recoveries: [
-    startCluster,
-    restartDaemon,
-    failoverMaster,
-    rollingRestart,
-    runBalancer,
-    returnServer,
-    assignRegions,
-    recoverUnknownServers,
-    stopCluster,
-  ],
-  safety: hbaseSafetyFacts,
-  // It includes every restart, and the failover if there is a backup Master.
-  preflight: { routine: [rollingRestart.action] },
-  evaluateCondition: createConditionEvaluator(hbaseEvaluators),
+  model: { tolerance: assessHbaseTolerance, failureImpact: assessHbaseFailureImpact },
+  views: {
+    members: listHbaseMembers,
+    keyMetrics,
+    drawing: ({ daemons }) => ({
+      figures: ["hbase/figure.regions"],
+      parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
+    }),
+    balance: assessHbaseBalance,
+    consistency: assessHbaseConsistency,
+  },
+  health: { findings, totals, diagnostics: hbaseDiagnostics, logs: hbaseLogs },
+  recovery: {
+    actions: [
+      startCluster,
+      restartDaemon,
+      failoverMaster,
+      rollingRestart,
+      runBalancer,
+      returnServer,
+      assignRegions,
+      recoverUnknownServers,
+      stopCluster,
+    ],
+    evaluateCondition: createConditionEvaluator(hbaseEvaluators),
+    safety: hbaseSafetyFacts,
+    // It includes every restart, and the failover if there is a backup Master.
+    preflight: { routine: [rollingRestart.action] },
+  },
+  clients: { listEndpoints: listHbaseEndpoints, describeProgram: describeHbaseShell },
+  activity: { describeServers: listHbaseActivity },
+  platform: { startRank: 60, dependencies: listHbaseDependencies },
+  verify: hbaseComparison,
 });

@@ -1,5 +1,5 @@
 import type { Reading } from "../../remote/probe/probe";
-import type { EngineMemory } from "../api/engine";
+import type { EngineMemory } from "../api/parts/reading";
 import type { MemberProbeResults } from "../api/member";
 import type { ServiceManagerState } from "../shared/control/service-manager";
 import { getDaemonState, readReportedRole, type BaseDaemonStatus } from "../shared/daemons/daemon-state";

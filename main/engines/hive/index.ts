@@ -31,42 +31,41 @@ export const hive = defineEngine({
   settings: hiveSettings,
   messages: mergeWithSharedMessages("hive", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
-  findings,
-  totals,
-  startRank: 70,
   discovery: hiveDiscovery,
-  keyMetrics,
-  probes: createHiveProbes,
-  snapshot: buildHiveSnapshot,
-  versions: {
-    products: { Hive: { reads: ["2.3", "4"], recovers: ["2.3", "4"] } },
-    reported: ({ daemons }) =>
-      daemons.flatMap(({ member, readings, answer }) => {
-        const version = getValue(readings.request)?.version;
-        return version == null ? [] : [{ member, product: "Hive", version, evidence: answer.evidence.id }];
-      }),
-    // Every recovery only stops and starts processes.
-    isVersionIndependent: () => true,
+  reading: {
+    probes: createHiveProbes,
+    snapshot: buildHiveSnapshot,
+    remember: ({ memory }) => memory,
+    versions: {
+      products: { Hive: { reads: ["2.3", "4"], recovers: ["2.3", "4"] } },
+      reported: ({ daemons }) =>
+        daemons.flatMap(({ member, readings, answer }) => {
+          const version = getValue(readings.request)?.version;
+          return version == null ? [] : [{ member, product: "Hive", version, evidence: answer.evidence.id }];
+        }),
+      // Every recovery only stops and starts processes.
+      isVersionIndependent: () => true,
+    },
   },
-  remember: ({ memory }) => memory,
-  members: listHiveMembers,
-  drawing: ({ daemons }) => ({
-    figures: ["hive/figure.responseTime", "hive/figure.connections"],
-    parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
-  }),
-  dependencies: listHiveDependencies,
-  dismissalSetting: "dismissedFindings",
-  balance: assessHiveBalance,
-  consistency: assessHiveConsistency,
-  comparison: () => hiveComparison,
-  tolerance: assessHiveTolerance,
-  failureImpact: assessHiveFailureImpact,
-  logs: hiveLogs,
-  client: describeBeeline,
-  listEndpoints: listHivePorts,
-  diagnostics: hiveDiagnostics,
-  recoveries: [startCluster, restartDaemon, rollingRestart, stopCluster],
-  safety: hiveSafetyFacts,
-  preflight: { routine: [rollingRestart.action] },
-  evaluateCondition: createConditionEvaluator(hiveEvaluators),
+  model: { tolerance: assessHiveTolerance, failureImpact: assessHiveFailureImpact },
+  views: {
+    members: listHiveMembers,
+    keyMetrics,
+    drawing: ({ daemons }) => ({
+      figures: ["hive/figure.responseTime", "hive/figure.connections"],
+      parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
+    }),
+    balance: assessHiveBalance,
+    consistency: assessHiveConsistency,
+  },
+  health: { findings, totals, diagnostics: hiveDiagnostics, logs: hiveLogs, dismissalSetting: "dismissedFindings" },
+  recovery: {
+    actions: [startCluster, restartDaemon, rollingRestart, stopCluster],
+    evaluateCondition: createConditionEvaluator(hiveEvaluators),
+    safety: hiveSafetyFacts,
+    preflight: { routine: [rollingRestart.action] },
+  },
+  clients: { listEndpoints: listHivePorts, describeProgram: describeBeeline },
+  platform: { startRank: 70, dependencies: listHiveDependencies },
+  verify: hiveComparison,
 });

@@ -1,5 +1,5 @@
 import type { HiveCall, HttpLogin } from "../../remote/probe/probe";
-import type { MemberDependencies } from "../api/engine";
+import type { MemberDependencies } from "../api/parts/platform";
 import type { MemberConfig, SettingFields } from "../api/member";
 import { buildSpnegoOption } from "../shared/hadoop/account";
 import { getTlsOptions, tlsSettings } from "../shared/network/tls";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../remote/probe/probe";
-import type { EngineMemory } from "../api/engine";
+import type { EngineMemory } from "../api/parts/reading";
 import type { MemberProbeResults } from "../api/member";
 import type { ServiceManagerState } from "../shared/control/service-manager";
 import type { BaseDaemonStatus, DaemonState } from "../shared/daemons/daemon-state";

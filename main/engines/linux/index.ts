@@ -21,30 +21,29 @@ export const linuxEngine = defineEngine({
   settings: {},
   messages,
   traits,
-  findings,
-  totals,
   discovery: null,
-  probes: () => linuxProbes,
-  snapshot: buildHostsSnapshot,
-  members: (snapshot) =>
-    snapshot.hosts.map((host) => ({
-      member: host.node,
-      node: host.node,
-      role: createMissingMetric(createMessage("linux/no-role"), null),
-      figures: listFigures("linux", hostMetrics, host, snapshot),
-      disks: host.facts.kind === "value" ? listLargestDisks(host.facts.value.fileSystems) : [],
-    })),
-  hostActivity: ({ hosts }) =>
-    hosts.map(({ node, pulse, programs }) => ({
-      node,
-      cpuCount: pulse.kind === "value" ? pulse.value.cpuCount : null,
-      programs,
-    })),
-  balance: () => [],
-  consistency: () => ({ witnesses: [], tables: [], maps: [] }),
-  tolerance: () => [],
-  failureImpact: () => [],
-  logs: null,
-  recoveries: [],
-  evaluateCondition: createConditionEvaluator({}),
+  reading: { probes: () => linuxProbes, snapshot: buildHostsSnapshot },
+  model: { tolerance: () => [], failureImpact: () => [] },
+  views: {
+    members: (snapshot) =>
+      snapshot.hosts.map((host) => ({
+        member: host.node,
+        node: host.node,
+        role: createMissingMetric(createMessage("linux/no-role"), null),
+        figures: listFigures("linux", hostMetrics, host, snapshot),
+        disks: host.facts.kind === "value" ? listLargestDisks(host.facts.value.fileSystems) : [],
+      })),
+    balance: () => [],
+    consistency: () => ({ witnesses: [], tables: [], maps: [] }),
+  },
+  health: { findings, totals, logs: null },
+  recovery: { actions: [], evaluateCondition: createConditionEvaluator({}) },
+  activity: {
+    describeHosts: ({ hosts }) =>
+      hosts.map(({ node, pulse, programs }) => ({
+        node,
+        cpuCount: pulse.kind === "value" ? pulse.value.cpuCount : null,
+        programs,
+      })),
+  },
 });

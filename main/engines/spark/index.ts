@@ -38,54 +38,57 @@ export const spark = defineEngine({
   settings: sparkSettings,
   messages,
   traits,
-  findings,
-  totals,
-  startRank: 80,
   discovery: sparkDiscovery,
-  keyMetrics,
-  probes: createSparkProbes,
-  snapshot: buildSparkSnapshot,
-  versions: {
-    products: { Spark: { reads: ["2.4", "4"], recovers: ["2.4", "4"] } },
-    reported: ({ daemons }) =>
-      daemons.flatMap(({ member, version, answer }) =>
-        version === null ? [] : [{ member, product: "Spark", version, evidence: answer.evidence.id }],
-      ),
-    isVersionIndependent: (action) =>
-      [restartDaemon, killApplication, stopCluster].some((one) => one.action === action),
+  reading: {
+    probes: createSparkProbes,
+    snapshot: buildSparkSnapshot,
+    remember: ({ memory }) => memory,
+    versions: {
+      products: { Spark: { reads: ["2.4", "4"], recovers: ["2.4", "4"] } },
+      reported: ({ daemons }) =>
+        daemons.flatMap(({ member, version, answer }) =>
+          version === null ? [] : [{ member, product: "Spark", version, evidence: answer.evidence.id }],
+        ),
+      isVersionIndependent: (action) =>
+        [restartDaemon, killApplication, stopCluster].some((one) => one.action === action),
+    },
   },
-  remember: ({ memory }) => memory,
-  members: listSparkMembers,
-  drawing: ({ members }) => ({
-    figures: ["spark/figure.running", "spark/figure.usedCores"],
-    parts: groupDaemonsByKind(serviceNames, members).filter((part) => part.members.length > 0),
-  }),
-  dependencies: listSparkDependencies,
-  balance: assessSparkBalance,
-  consistency: assessSparkConsistency,
-  comparison: () => sparkComparison,
-  tolerance: assessSparkTolerance,
-  failureImpact: assessSparkFailureImpact,
-  findJobSource: findSparkJobSource,
-  findRunArchive: findHistoryArchive,
-  sharesRuns: (memberConfig) => getMemberKind(memberConfig) === "yarn",
-  logs: sparkLogs,
-  listEndpoints: listMasterPorts,
-  diagnostics: sparkDiagnostics,
-  recoveries: [
-    startCluster,
-    restartDaemon,
-    failoverMaster,
-    rollingRestart,
-    decommissionWorker,
-    killApplication,
-    stopCluster,
-  ],
-  safety: sparkSafetyFacts,
-  preflight: {
-    // It includes every restart, and the failover if there is a standby.
-    routine: [rollingRestart.action],
-    roleBlockers: ["spark/not-standalone"],
+  model: { tolerance: assessSparkTolerance, failureImpact: assessSparkFailureImpact },
+  views: {
+    members: listSparkMembers,
+    keyMetrics,
+    drawing: ({ members }) => ({
+      figures: ["spark/figure.running", "spark/figure.usedCores"],
+      parts: groupDaemonsByKind(serviceNames, members).filter((part) => part.members.length > 0),
+    }),
+    balance: assessSparkBalance,
+    consistency: assessSparkConsistency,
   },
-  evaluateCondition: createConditionEvaluator(sparkEvaluators),
+  health: { findings, totals, diagnostics: sparkDiagnostics, logs: sparkLogs },
+  recovery: {
+    actions: [
+      startCluster,
+      restartDaemon,
+      failoverMaster,
+      rollingRestart,
+      decommissionWorker,
+      killApplication,
+      stopCluster,
+    ],
+    evaluateCondition: createConditionEvaluator(sparkEvaluators),
+    safety: sparkSafetyFacts,
+    preflight: {
+      // It includes every restart, and the failover if there is a standby.
+      routine: [rollingRestart.action],
+      roleBlockers: ["spark/not-standalone"],
+    },
+  },
+  clients: { listEndpoints: listMasterPorts },
+  platform: { startRank: 80, dependencies: listSparkDependencies },
+  jobs: {
+    findSource: findSparkJobSource,
+    findArchive: findHistoryArchive,
+    sharesRuns: (memberConfig) => getMemberKind(memberConfig) === "yarn",
+  },
+  verify: sparkComparison,
 });

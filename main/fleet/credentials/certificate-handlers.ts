@@ -17,7 +17,7 @@ export function createCertificateHandlers(
   const listTlsServices = (cluster: Cluster): readonly MonitoredTlsEndpoint[] =>
     deps.getEngineForCluster(cluster).open((engine) =>
       cluster.members.flatMap((member) =>
-        buildTlsCertificateRequests(engine.probes(buildMemberConfig(engine, member))).map(
+        buildTlsCertificateRequests(engine.reading.probes(buildMemberConfig(engine, member))).map(
           (call): MonitoredTlsEndpoint => {
             const { service, target } = getServiceAddress(call.of);
             const present = async (): ReturnType<MonitoredTlsEndpoint["present"]> =>

@@ -20,7 +20,9 @@ function parseHosts(addresses: string, node: string): readonly string[] {
 export function listClusterDependencies(cluster: Cluster): NonNullable<ClusterSummary["dependencies"]> {
   const hostsByEngine = new Map<string, Set<string>>();
   for (const member of cluster.members) {
-    const declared = findEngine(cluster).open((engine) => engine.dependencies?.(buildMemberConfig(engine, member)));
+    const declared = findEngine(cluster).open((engine) =>
+      engine.platform?.dependencies?.(buildMemberConfig(engine, member)),
+    );
     for (const [service, addresses] of Object.entries(declared ?? {}))
       hostsByEngine.set(
         service,
@@ -37,7 +39,7 @@ export function listClusterDependencies(cluster: Cluster): NonNullable<ClusterSu
 export function listHostAliases(cluster: Cluster): string[] {
   const declared = findEngine(cluster).open((engine) =>
     cluster.members.flatMap((member) =>
-      (engine.aliases?.(buildMemberConfig(engine, member)) ?? [])
+      (engine.platform?.aliases?.(buildMemberConfig(engine, member)) ?? [])
         .flatMap((alias) => parseHosts(alias, member.node))
         .filter((host) => host !== member.node),
     ),
@@ -49,5 +51,7 @@ export function listHostAliases(cluster: Cluster): string[] {
 }
 
 export function describeProvidedService(cluster: Cluster): Pick<ClusterSummary, "provides"> {
-  return findEngine(cluster).open(({ provides }) => (provides === undefined ? {} : { provides }));
+  return findEngine(cluster).open(({ platform }) =>
+    platform?.provides === undefined ? {} : { provides: platform.provides },
+  );
 }

@@ -45,7 +45,7 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<IpcRequest
     },
     "cluster:set-shapes": async ({ clusterId, isOn }) => {
       const saved = deps.getCluster(clusterId);
-      if (!deps.getEngineForCluster(saved).open((engine) => engine.hasShapes))
+      if (!deps.getEngineForCluster(saved).open((engine) => engine.reading.hasShapes))
         throw new RequestError("refused", createMessage("probe/shapes.none", { name: saved.name }));
       if (saved.readsShapes === isOn) return;
       await changeSettings(deps, clusterId, (one) => {

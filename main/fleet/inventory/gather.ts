@@ -49,7 +49,7 @@ export async function pollClusterMembers<F extends SettingFields, P extends Prob
     /** If set, a cached reading that would expire before the next poll is read now. */
     readonly nextPollInMs?: number;
   },
-  engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
+  engine: Pick<Engine<F, P, unknown>, "settings" | "reading">,
   members: readonly Member[],
   /**
    * The previous poll's results. They are used to compute changes, and are reused for probes that need not run in every
@@ -129,13 +129,13 @@ const preparedMembers = new WeakMap<Member, unknown>();
 
 /** Builds a member's probes once, because their scripts depend only on its settings and are costly to build and compare. */
 function prepareMember<F extends SettingFields, P extends Probes>(
-  engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
+  engine: Pick<Engine<F, P, unknown>, "settings" | "reading">,
   member: Member,
 ): PreparedMember<F, P> {
   const known = preparedMembers.get(member) as PreparedMember<F, P> | undefined;
   if (known?.engine === engine) return known;
   const memberConfig = buildMemberConfig(engine, member);
-  const probes = engine.probes(memberConfig);
+  const probes = engine.reading.probes(memberConfig);
   const tlsProbes = buildCertificateProbes(probes);
   const periodicProbes = Object.entries(probes).filter(([, { everyMs = 0 }]) => everyMs > 0);
   const prepared = { engine, memberConfig, probes, tlsProbes, allProbes: { ...probes, ...tlsProbes }, periodicProbes };

@@ -1,6 +1,6 @@
 import { groupRelatedClusters, listRequiredClusters, type ClusterDependency } from "../../../contract/logic/platform";
 import type { Cluster } from "../../../contract/model/inventory";
-import { defaultStartRank } from "../../engines/api/engine";
+import { defaultStartRank } from "../../engines/api/parts/platform";
 import { findEngine } from "../../engines/find-engine";
 import { describeProvidedService, listClusterDependencies, listHostAliases } from "./dependencies";
 
@@ -41,7 +41,7 @@ function buildGraphs(inventory: readonly Cluster[]): readonly PlatformGraph[] {
 
 function buildGraph(members: readonly Cluster[], dependencies: readonly ClusterDependency[]): PlatformGraph {
   const getRank = (cluster: Cluster): number =>
-    findEngine(cluster).open(({ startRank = defaultStartRank }) => startRank);
+    findEngine(cluster).open(({ platform }) => platform?.startRank ?? defaultStartRank);
   const ranked = members.toSorted((one, other) => getRank(one) - getRank(other));
   const required = new Map(members.map(({ clusterId }) => [clusterId, listRequiredClusters(dependencies, clusterId)]));
   const listRequired = (clusterId: string): readonly Cluster[] =>

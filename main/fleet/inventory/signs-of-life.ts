@@ -40,7 +40,7 @@ export async function listSignsOfLife(
   const hosts = cluster.nodes.map(({ node }) => access.node(node));
   const peers = hosts.filter((one) => !claim.nodes.includes(one.node) && one.state().state === "ready");
   const sshAddresses = new Map(hosts.map((one) => [one.node, one.login()?.hostName ?? ""]));
-  const greeting = engine.open((opened) => opened.greeting);
+  const greeting = engine.open((opened) => opened.clients?.greeting);
 
   async function tryAddress(node: string, address: ServerAddress, peer: HostSshClient): Promise<Message[]> {
     const outcome = await testConnection(peer, address, greeting);
@@ -79,7 +79,7 @@ export function listServerAddresses(
     members
       .filter((one) => one.node === node)
       .map((one) => buildMemberConfig(opened, one))
-      .map((config) => opened.locateServer?.(config) ?? readOwnAddress(config.settings)),
+      .map((config) => opened.clients?.locateServer?.(config) ?? readOwnAddress(config.settings)),
   );
   const used = [...links.filter(({ to }) => to === node).map(({ target }) => target), ...servers];
   const sshAddress = sshAddresses.get(node) ?? "";

@@ -99,15 +99,15 @@ export function buildClusterSummary(
 }
 
 function describeShapesSwitch(cluster: Cluster): Pick<ClusterSummary, "shapes"> {
-  if (!findEngine(cluster).open((engine) => engine.hasShapes)) return {};
+  if (!findEngine(cluster).open((engine) => engine.reading.hasShapes)) return {};
   if (cluster.readsShapes === undefined) return { shapes: "undecided" };
   return { shapes: cluster.readsShapes ? "on" : "off" };
 }
 
 function nameClient(cluster: Cluster): Pick<ClusterSummary, "client"> {
   return findEngine(cluster).open((engine) => {
-    for (const member of engine.client === undefined ? [] : cluster.members) {
-      const program = engine.client?.(buildMemberConfig(engine, member));
+    for (const member of engine.clients?.describeProgram === undefined ? [] : cluster.members) {
+      const program = engine.clients?.describeProgram?.(buildMemberConfig(engine, member));
       if (program != null) return { client: program.name };
     }
     return {};

@@ -14,7 +14,9 @@ type Deps = Parameters<typeof createOnDemandReader>[0] & Pick<Services, "getEngi
 export async function readGroupLag(deps: Deps, cluster: Cluster, group: string): Promise<GroupLag> {
   const lag = await deps.getEngineForCluster(cluster).open((engine) => {
     const members = cluster.members.map((one) => buildMemberConfig(engine, one));
-    return resolveLookups(createOnDemandReader(deps), (lookUp) => engine.consumers?.readGroup(members, group, lookUp));
+    return resolveLookups(createOnDemandReader(deps), (lookUp) =>
+      engine.activity?.consumers?.readGroup(members, group, lookUp),
+    );
   });
   if (lag === undefined || "code" in lag)
     throw new RequestError("unavailable", lag ?? createMessage("consumers/unsupported"));
@@ -32,7 +34,7 @@ export async function readOffsetMoves(
   const moves = await deps.getEngineForCluster(cluster).open((engine) => {
     const members = cluster.members.map((one) => buildMemberConfig(engine, one));
     return resolveLookups(createOnDemandReader(deps), (lookUp) =>
-      engine.consumers?.listMoves(members, group, reset, lookUp),
+      engine.activity?.consumers?.listMoves(members, group, reset, lookUp),
     );
   });
   return moves ?? createMessage("consumers/unsupported");

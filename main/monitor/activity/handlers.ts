@@ -26,7 +26,9 @@ export function createLoadHandlers(
       // A server that has left the cluster may still have a record.
       if (report.source !== null) return report;
       if (request.member !== undefined) requireMember(cluster, request.member);
-      const isCounted = deps.getEngineForCluster(cluster).open((engine) => engine.activity !== undefined);
+      const isCounted = deps
+        .getEngineForCluster(cluster)
+        .open((engine) => engine.activity?.describeServers !== undefined);
       if (isCounted) return report;
       const jobs = await findJobs(cluster);
       if (jobs === null) return { ...report, headline: createMessage("load/engine-uncounted"), details: [] };

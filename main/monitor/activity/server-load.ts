@@ -55,9 +55,10 @@ export function readServerLoad(
 ): Promise<ServerLoad> {
   const member = requireMember(cluster, name);
   return deps.getEngineForCluster(cluster).open(async (engine) => {
-    if (engine.readLoad === undefined) throw new RequestError("unavailable", createMessage("load/unsupported"));
+    if (engine.activity?.readLoad === undefined)
+      throw new RequestError("unavailable", createMessage("load/unsupported"));
     const read = createOnDemandReader(deps);
-    const tables = await engine.readLoad(buildMemberConfig(engine, member), {
+    const tables = await engine.activity.readLoad(buildMemberConfig(engine, member), {
       ...choice,
       read: async (probe) => {
         const reading = await read(member.node, probe);

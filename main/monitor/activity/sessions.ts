@@ -13,7 +13,7 @@ import { createOnDemandReader, requireMember } from "./server-load";
 export function readSessions(deps: Services, cluster: Cluster, request: SessionsRequest): Promise<SessionList> {
   const member = requireMember(cluster, request.member);
   return deps.getEngineForCluster(cluster).open(async (engine) => {
-    const { sessions } = engine;
+    const sessions = engine.activity?.sessions;
     if (sessions === undefined) throw new RequestError("unavailable", createMessage("sessions/unsupported"));
     const memberConfig = buildMemberConfig(engine, member);
     const reading = await resolveLookups(createOnDemandReader(deps), (lookUp) =>

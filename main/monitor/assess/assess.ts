@@ -129,29 +129,29 @@ export function assessPoll<
   HS,
 >(input: AssessmentInput<F, P, S, HF, HP, HS>): Poll {
   const { cluster, engine, host, takenAt, lostWork } = input;
-  const snapshot = input.snapshot ?? engine.snapshot(input.members);
-  const hosts = input.hostSnapshot ?? host.snapshot(input.hosts);
-  const hostEntries = host.members(hosts);
-  const entries = applyClientRates(input.entries ?? engine.members(snapshot), input.activity ?? []);
+  const snapshot = input.snapshot ?? engine.reading.snapshot(input.members);
+  const hosts = input.hostSnapshot ?? host.reading.snapshot(input.hosts);
+  const hostEntries = host.views.members(hosts);
+  const entries = applyClientRates(input.entries ?? engine.views.members(snapshot), input.activity ?? []);
   const nodeByMember = new Map(entries.map(({ member, node }) => [member, node]));
   const traits = { ...commonTraits, ...host.traits, ...engine.traits };
-  const consequences = { ...commonConsequences, ...host.consequences, ...engine.consequences };
+  const consequences = { ...commonConsequences, ...host.health.consequences, ...engine.health.consequences };
   const metrics = { traits, members: entries, nodes: hostEntries, evidence: input.evidence };
   const { past } = input;
   const thresholds = { settings: input.thresholds ?? [], clusterId: cluster.clusterId };
-  const limits = assessLimits(engine.limits?.(snapshot) ?? [], {
+  const limits = assessLimits(engine.activity?.limits?.(snapshot) ?? [], {
     previous: input.previous,
     nowMs: takenAt,
     thresholds: findLimits(thresholds.settings, "limit-use", cluster.clusterId).limits,
     forecast: (series, usedRatio) => forecastSeries(past?.days, series, usedRatio),
   });
   const ruleFindings = [
-    ...evaluateRules(engine.health, snapshot, thresholds),
+    ...evaluateRules(engine.health.rules, snapshot, thresholds),
     ...evaluateRules(listRules(limitFindings), limits, thresholds),
     ...evaluateRules(listRules(activityFindings), input.activity ?? []),
     ...evaluateRules(listRules(certificateFindings), input.members),
     ...evaluateRules(listRules(contradictedSettingsFindings), cluster),
-    ...evaluateRules(host.health, hosts, thresholds),
+    ...evaluateRules(host.health.rules, hosts, thresholds),
     ...(past === undefined ? [] : evaluateRules(listRules(capacityFindings), { shown: metrics, days: past.days })),
   ];
   const unhealthyHosts = findUnhealthyHosts(ruleFindings, nodeByMember);
@@ -162,7 +162,7 @@ export function assessPoll<
     past === undefined || unhealthyHosts.size > 0
       ? []
       : evaluateRules(listRules(throughputFindings), findThroughputDrops(metrics, past));
-  const failureImpacts = [...engine.failureImpact(snapshot, new Set())];
+  const failureImpacts = [...engine.model.failureImpact(snapshot, new Set())];
   const days = past?.days.get(buildSeriesId({ kind: "no-successor" })) ?? [];
   const readinessFindings =
     unhealthyHosts.size > 0
@@ -173,16 +173,21 @@ export function assessPoll<
           days,
         });
   const detected = [...ruleFindings, ...anomalies, ...drops, ...readinessFindings, ...(input.sharedFindings ?? [])];
-  const consistency = engine.consistency(snapshot);
+  const consistency = engine.views.consistency(snapshot);
   const checks =
     detected.length > 0
       ? consistency.witnesses
       : trackUnexplainedDisagreements(traits, consistency.witnesses, input.previous, takenAt);
   const roles = entries.map((entry) => addRoleTraits(traits, entry));
   const addParts = (finding: Finding): Finding =>
-    addRecordedParts(finding, engine.totals[finding.code] ?? host.totals[finding.code], roles, input.activity ?? []);
+    addRecordedParts(
+      finding,
+      engine.health.totals[finding.code] ?? host.health.totals[finding.code],
+      roles,
+      input.activity ?? [],
+    );
   const declare = (finding: Finding): Finding => ({
-    ...addClusterName(addParts(finding), cluster, engine.health),
+    ...addClusterName(addParts(finding), cluster, engine.health.rules),
     traits: [...(traits[finding.code] ?? []), ...(finding.traits ?? [])],
     consequences: finding.consequences ?? lookUpConsequences(consequences, finding),
   });
@@ -197,7 +202,7 @@ export function assessPoll<
     .map(declare)
     .map((one) => rateByLostWork(one, lostWork?.faults ?? [], input.previous?.findings ?? []));
   const found = [...reported, ...judgeClientCheck(input, reported, entries).map(declare)];
-  const findings = followFindings(adviseClusterStart(found, engine, snapshot, entries.length), input);
+  const findings = followFindings(adviseClusterStart(found, engine.recovery, snapshot, entries.length), input);
   const level = getMostSevereLevel(findings);
   const members = roles.map((entry): MemberHealthAndMetrics => ({
     ...entry,
@@ -216,16 +221,16 @@ export function assessPoll<
     unknowns: findings.filter((finding) => finding.level === "unknown").length,
     nodes: buildNodeViews(input, hostEntries, findings),
     members: carryLeaderRoles(carryLastLags(members, input.previous), input.previous),
-    ...(engine.keyMetrics && { keyMetrics: [...engine.keyMetrics] }),
+    ...(engine.views.keyMetrics && { keyMetrics: [...engine.views.keyMetrics] }),
     traits,
     findings: [...findings],
     setAside: [],
-    balances: [...engine.balance(snapshot)],
-    ...(engine.limits && { limits: limits.summary }),
-    ...(engine.readLoad && { hasLoadDetails: true }),
-    ...(engine.sessions && { hasSessions: true }),
-    ...(engine.moves && {
-      moves: trackDataTransferProgress(engine.moves(snapshot), input.previous?.moves ?? [], takenAt),
+    balances: [...engine.views.balance(snapshot)],
+    ...(engine.activity?.limits && { limits: limits.summary }),
+    ...(engine.activity?.readLoad && { hasLoadDetails: true }),
+    ...(engine.activity?.sessions && { hasSessions: true }),
+    ...(engine.views.moves && {
+      moves: trackDataTransferProgress(engine.views.moves(snapshot), input.previous?.moves ?? [], takenAt),
     }),
     consistency: { ...consistency, witnesses: checks },
     ...(engine.backups && { backups: { tools: [...engine.backups.tools], sources: [...(input.backups ?? [])] } }),
@@ -234,18 +239,19 @@ export function assessPoll<
     ...(lostWork !== undefined && lostWork.times.length > 0 && { lostWork: [...lostWork.times] }),
     ...(isLossUnmeasured(engine, snapshot, findings) && { isLossUnmeasured: true }),
     ...assessRedundancy(members, {
-      counts: engine.tolerance(snapshot),
+      counts: engine.model.tolerance(snapshot),
       ifGone: failureImpacts,
-      predict: (ended) => engine.failureImpact(snapshot, ended),
+      predict: (ended) => engine.model.failureImpact(snapshot, ended),
     }),
-    ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
+    ...(engine.views.drawing && { drawing: engine.views.drawing(snapshot) }),
     evidence: [...input.evidence],
   };
   const get = deferRecoveryOffers(engine, snapshot, findings);
   const cutOff = entries.filter(({ node }) => input.reachedByPeers?.includes(node)).map(({ member }) => member);
   return {
     assessment: Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment,
-    causeRules: findings.length === 0 ? [] : [...engine.health, ...host.health, ...listRules(anomalyFindings)],
+    causeRules:
+      findings.length === 0 ? [] : [...engine.health.rules, ...host.health.rules, ...listRules(anomalyFindings)],
     isUpstreamLost: input.isUpstreamLost === true,
     heardLeader: findHeardLeader(engine, snapshot, cutOff),
     staleAfter: input.staleAfter,
@@ -258,8 +264,8 @@ function isLossUnmeasured<F extends SettingFields, P extends Probes, S>(
   snapshot: S,
   findings: readonly Finding[],
 ): boolean {
-  if (engine.listPositions === undefined) return !hasTrait(engine.traits, `${engine.id}/title`, "no-data");
-  return !findings.some(mayBeOutage) && engine.listPositions(snapshot).length === 0;
+  if (engine.model.listPositions === undefined) return !hasTrait(engine.traits, `${engine.id}/title`, "no-data");
+  return !findings.some(mayBeOutage) && engine.model.listPositions(snapshot).length === 0;
 }
 
 function judgeClientCheck(
@@ -284,7 +290,7 @@ function findHeardLeader<F extends SettingFields, P extends Probes, S>(
   cutOffMembers: readonly string[],
 ): Poll["heardLeader"] {
   if (cutOffMembers.length === 0) return null;
-  const outage = engine.safety?.describeOutage?.(snapshot, { isAttested: false });
+  const outage = engine.recovery.safety?.describeOutage?.(snapshot, { isAttested: false });
   if (outage === undefined || "lock" in outage) return null;
   const leader = outage.possibleLeaders.find(({ member, wasLeader }) => wasLeader && cutOffMembers.includes(member));
   const [receiver] = leader?.receivers ?? [];
@@ -355,7 +361,7 @@ function blockUntilConfirmed(
 
 function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends SettingFields, HP extends Probes, HS>(
   input: AssessmentInput<F, P, S, HF, HP, HS>,
-  entries: ReturnType<Engine<HF, HP, HS>["members"]>,
+  entries: readonly EngineMember[],
   findings: readonly Finding[],
 ): HostHealthAndMetrics[] {
   return input.cluster.nodes.map(({ node, login }) => {
@@ -394,7 +400,7 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   snapshot: S,
 ): RecoveryActionAvailability[] {
-  return engine.recoveries.map((recovery) => {
+  return engine.recovery.actions.map((recovery) => {
     const targets = recovery
       .targets(snapshot)
       .map(({ target, blockers, replacedLeader, bytesPerSecond, objectId, isRunning }) => ({

@@ -1,11 +1,11 @@
 import type { Finding } from "../../../contract/model/health";
-import type { RecoveryAction } from "../../engines/api/recovery";
-import type { EngineSafetyFacts, StartFacts } from "../../engines/api/safety";
+import type { EngineRecovery } from "../../engines/api/parts/recovery";
+import type { StartFacts } from "../../engines/api/safety";
 
 /** An outage's usual remedy assumes a survivor, as a failover does. With every server stopped, the advice is their start. */
 export function adviseClusterStart<S>(
   findings: readonly Finding[],
-  { recoveries, safety }: { readonly recoveries: readonly RecoveryAction<S>[]; readonly safety?: EngineSafetyFacts<S> },
+  { actions, safety }: EngineRecovery<S>,
   snapshot: S,
   memberCount: number,
 ): readonly Finding[] {
@@ -13,7 +13,7 @@ export function adviseClusterStart<S>(
     kind === "stopped" && subject.kind === "member" ? [subject.member] : [],
   );
   if (new Set(stopped).size < memberCount) return findings;
-  const start = recoveries.find(({ traits }) => traits?.includes("cluster-start"));
+  const start = actions.find(({ traits }) => traits?.includes("cluster-start"));
   if (start === undefined || start.isSuggested?.(snapshot) === false) return findings;
   const isOutage = ({ code, level }: Finding): boolean =>
     level === "critical" && start.answers.some((answered) => answered === code);

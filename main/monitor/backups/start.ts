@@ -90,7 +90,13 @@ function withBackups(engine: AnyEngine, listStatuses: () => readonly BackupStatu
     ...engine,
     open: (use) =>
       engine.open((opened) =>
-        use({ ...opened, snapshot: (members) => attachBackups(opened.snapshot(members), listStatuses()) }),
+        use({
+          ...opened,
+          reading: {
+            ...opened.reading,
+            snapshot: (members) => attachBackups(opened.reading.snapshot(members), listStatuses()),
+          },
+        }),
       ),
   };
 }

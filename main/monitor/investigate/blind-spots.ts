@@ -16,7 +16,7 @@ export async function listBlindSpots(deps: Services, cluster: Cluster): Promise<
   if (readings === undefined) return [];
   const servers = deps
     .getEngineForCluster(cluster)
-    .open((engine) => engine.activity?.(engine.snapshot(readings)) ?? []);
+    .open((engine) => engine.activity?.describeServers?.(engine.reading.snapshot(readings)) ?? []);
   const readLog = createRecentLogReader(deps, (id) => deps.monitor.latest(id));
 
   async function findReason(server: ServerActivity): Promise<Message | null> {

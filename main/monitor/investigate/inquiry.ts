@@ -42,7 +42,10 @@ export function prepareInquiries<F extends SettingFields, P extends Probes, S>(
   const logs = new Map<string, Promise<LogExcerpt>>();
 
   async function readLog({ member }: InvestigatedServer, source?: LogSource): Promise<LogExcerpt> {
-    const logConfig = source === undefined ? engine.logs : engine.logs && { ...engine.logs, sources: () => [source] };
+    const logConfig =
+      source === undefined
+        ? engine.health.logs
+        : engine.health.logs && { ...engine.health.logs, sources: () => [source] };
     const { lines, sources } = await readLogs(
       {
         access: deps.access,
@@ -52,7 +55,7 @@ export function prepareInquiries<F extends SettingFields, P extends Probes, S>(
         readProcessExit,
         needsServerLines: source === undefined && !exited.includes(member),
       },
-      { open: (use) => use({ ...engine, logs: logConfig }) },
+      { open: (use) => use({ ...engine, health: { ...engine.health, logs: logConfig } }) },
       cluster.members.filter((one) => one.member === member),
       { mostLines: exitLogLineCount, withExit: source === undefined && exited.includes(member) },
     );
@@ -75,7 +78,8 @@ export function prepareInquiries<F extends SettingFields, P extends Probes, S>(
         logs.set(key, log);
         return log;
       },
-      explainContent: (content) => engine.diagnostics?.explainContent?.(inquiry, content) ?? Promise.resolve(null),
+      explainContent: (content) =>
+        engine.health.diagnostics?.explainContent?.(inquiry, content) ?? Promise.resolve(null),
     };
     return inquiry;
   };
@@ -116,7 +120,7 @@ export function listServers<F extends SettingFields, P extends Probes, S>(
       control: String(settings["control"] ?? ""),
       account: String(settings["account"] ?? ""),
       bootedAtMs: uptimeMs === null ? null : assessment.takenAt - uptimeMs,
-      files: engine.diagnostics?.listFiles(memberConfig, snapshot) ?? { directories: [], configuration: [] },
+      files: engine.health.diagnostics?.listFiles(memberConfig, snapshot) ?? { directories: [], configuration: [] },
       pid: findPid(members.find((polled) => polled.memberConfig.member === member)?.readings),
       clockOffsetMs: getHostMetric(assessment, node, "clockOffset"),
       port: Number(settings["port"]) || null,

@@ -54,7 +54,7 @@ export async function addParts<F extends SettingFields, P extends Probes, S>(
   const readSource = async (source: PartsSource<S>): Promise<readonly Breakdown[]> => {
     if (typeof source === "function") return source(reader);
     if (source !== "stored-objects" || server.isStopped) return [];
-    return divideStoredObjects((await engine.readLoad?.(memberConfig, reader)) ?? [], await pending);
+    return divideStoredObjects((await engine.activity?.readLoad?.(memberConfig, reader)) ?? [], await pending);
   };
   const reads = listSources(engine, inquiry.finding).map((source) => readSource(source).catch(describeFault));
   const diagnosis = await pending;
@@ -74,7 +74,7 @@ function listSources<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   { code }: Finding,
 ): readonly PartsSource<S>[] {
-  return listPartsSources(engine.totals[code] ?? hostTotals[code]);
+  return listPartsSources(engine.health.totals[code] ?? hostTotals[code]);
 }
 
 function selectServer(inquiry: Inquiry<unknown>): InvestigatedServer | undefined {

@@ -36,7 +36,10 @@ export async function listRejectedFiles<F extends SettingFields, P extends Probe
     const memberConfig = buildMemberConfig(engine, one);
     const { member, node, settings } = memberConfig;
     const owner = { control: String(settings["control"] ?? ""), account: String(settings["account"] ?? "") };
-    const paths = listHostPaths(owner, engine.diagnostics?.listFiles(memberConfig, snapshot).configuration ?? []);
+    const paths = listHostPaths(
+      owner,
+      engine.health.diagnostics?.listFiles(memberConfig, snapshot).configuration ?? [],
+    );
     if (paths.length === 0) return [];
     const rejection = findRejection((await deps.readLog(cluster.clusterId, member)).lines, paths);
     if (rejection === null) return [];

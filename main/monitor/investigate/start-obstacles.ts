@@ -32,7 +32,7 @@ export async function listStartObstacles<F extends SettingFields, P extends Prob
   { engine, cluster, snapshot }: { engine: Engine<F, P, S>; cluster: Cluster; snapshot: S },
   members: readonly string[],
 ): Promise<readonly Warning[]> {
-  const { diagnostics } = engine;
+  const { diagnostics } = engine.health;
   if (diagnostics === undefined) return [];
   const guard = createAccessGuard(() => deps.clock.monotonicMs());
   const rules = { mayPrompt: false, findStopReason: () => null };

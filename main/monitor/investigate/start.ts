@@ -93,7 +93,7 @@ function findChecks<F extends SettingFields, P extends Probes, S>(
 ): Investigation<S> | undefined {
   // What a measurement states is only likely, and a check may prove more.
   if (hasFindingTrait(finding, "states-cause") && !hasFindingTrait(finding, "measured")) return "states-its-cause";
-  return hostInvestigations[finding.code] ?? findInvestigation(engine.diagnostics ?? {}, finding);
+  return hostInvestigations[finding.code] ?? findInvestigation(engine.health.diagnostics ?? {}, finding);
 }
 
 /** Reads one running server after the other, and never asks for a password. */
@@ -114,7 +114,9 @@ async function takeFingerprints(
 
   const servers = deps
     .getEngineForCluster(cluster)
-    .open((engine) => listServers(engine, { cluster, assessment, members, snapshot: engine.snapshot(members) }));
+    .open((engine) =>
+      listServers(engine, { cluster, assessment, members, snapshot: engine.reading.snapshot(members) }),
+    );
   const rules = { mayPrompt: false, findStopReason: () => (isUnfit() ? "investigate/out-of-time" : null) } as const;
   const read = createOnDemandReader({ ...deps, access: { node: (name) => guard(deps.access.node(name), rules) } });
   const taken = new Map<string, Fingerprint>();
@@ -153,7 +155,7 @@ async function diagnoseBatch(
   const compare = createComparer({ readBaselines, healthy });
 
   return deps.getEngineForCluster(cluster).open((engine) => {
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     const open = prepareInquiries({ ...deps, access }, engine, { cluster, assessment, snapshot, members });
     const links = listNeededLinks(engine, cluster, snapshot);
     const facts = { links, readBaselines, compare, listRecentChanges: listChanges };

@@ -7,13 +7,13 @@ import { findPlatformGraph } from "../../fleet/inventory/platform-graph";
 import type { JobRules } from "./names";
 
 export function suppliesRuns(cluster: Cluster): boolean {
-  return findEngine(cluster).open((engine) => engine.findJobSource !== undefined);
+  return findEngine(cluster).open((engine) => engine.jobs !== undefined);
 }
 
 /** An application that two clusters see is one run, of the cluster on which it runs. */
 export function findLister(inventory: readonly Cluster[], cluster: Cluster): Cluster {
   const isShared = findEngine(cluster).open((engine) =>
-    cluster.members.some((member) => engine.sharesRuns?.(buildMemberConfig(engine, member))),
+    cluster.members.some((member) => engine.jobs?.sharesRuns?.(buildMemberConfig(engine, member))),
   );
   if (!isShared) return cluster;
   return findPlatformGraph(inventory, cluster.clusterId).listRequired(cluster.clusterId).find(suppliesRuns) ?? cluster;
@@ -35,7 +35,7 @@ export function mergeRules(clusters: readonly Cluster[]): JobRules {
 export function listArchives(clusters: readonly Cluster[]): readonly RunArchive[] {
   return clusters.flatMap((cluster) =>
     findEngine(cluster).open((engine) =>
-      cluster.members.flatMap((member) => engine.findRunArchive?.(buildMemberConfig(engine, member)) ?? []),
+      cluster.members.flatMap((member) => engine.jobs?.findArchive?.(buildMemberConfig(engine, member)) ?? []),
     ),
   );
 }

@@ -142,7 +142,7 @@ function addExcerpt(memory: LogMemory, { lines, cursor }: Excerpt, readAtMs: num
 
 function findSource(deps: ReadLogsDeps, { engine, member }: FollowedServer, cursor: LogCursor): LogSource | undefined {
   return engine.open((opened) => {
-    const logs: EngineLogs<SettingFields> | null = opened.logs;
+    const logs: EngineLogs<SettingFields> | null = opened.health.logs;
     return logs?.sources(deps.resolveMemberConfig(opened, member))[cursor.source];
   });
 }

@@ -89,13 +89,13 @@ export async function readLogs(
         const memberConfig = context.resolveMemberConfig(opened, member);
         if (after === undefined) {
           const [end, exit] = await Promise.all([
-            readEnds(context, opened.logs, memberConfig, atMs),
+            readEnds(context, opened.health.logs, memberConfig, atMs),
             withExit ? readExit(deps, memberConfig) : null,
           ]);
           return exit === null ? end : { ...end, source: { ...end.source, exit } };
         }
         const cursor = after.find((one) => one.member === memberConfig.member);
-        return cursor === undefined ? null : readContinuations(context, opened.logs, memberConfig, cursor);
+        return cursor === undefined ? null : readContinuations(context, opened.health.logs, memberConfig, cursor);
       }),
     ),
   );

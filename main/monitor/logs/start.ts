@@ -99,7 +99,7 @@ export async function readPatternReport(
       member: one.member,
       lines,
       problem: sources[0]?.reason ?? null,
-      declared: engine.open(({ logs }) => logs && { crashes: logs.crashes, patterns: logs.patterns }),
+      declared: engine.open(({ health: { logs } }) => logs && { crashes: logs.crashes, patterns: logs.patterns }),
       memory: memories.find((memory) => memory.member === one.member),
     };
   }

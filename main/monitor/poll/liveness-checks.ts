@@ -32,7 +32,9 @@ export function prepareLivenessChecks(
 ): (taken: TakenReadings) => readonly LivenessCheck[] {
   const all = members.flatMap((one) => {
     const { node, member } = one;
-    const probes = anyEngine.open((engine) => buildLivenessProbes(engine.probes(buildMemberConfig(engine, one))));
+    const probes = anyEngine.open((engine) =>
+      buildLivenessProbes(engine.reading.probes(buildMemberConfig(engine, one))),
+    );
     return Object.entries(probes).map(([name, probe]) => ({
       evidenceId: buildProbeResultId(node, member, name),
       node,

@@ -370,8 +370,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
       lastObservations.set(cluster.clusterId, seen as never);
       recoveryPollTimes.set(cluster.clusterId, startedAt);
       watched.get(cluster.clusterId)?.steadiness.disturb(deps.clock.monotonicMs());
-      const snapshot = engine.snapshot(seen.members);
-      if (engine.remember) deps.remember?.(cluster.clusterId, engine.remember(snapshot));
+      const snapshot = engine.reading.snapshot(seen.members);
+      if (engine.reading.remember) deps.remember?.(cluster.clusterId, engine.reading.remember(snapshot));
       deps.clientCheck?.noteSnapshot(cluster, engine, snapshot);
       return { snapshot, takenAt: startedAt };
     },

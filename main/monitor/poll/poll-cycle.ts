@@ -11,7 +11,8 @@ import type { Clock } from "../../base/clock";
 import type { BackupReference } from "../../engines/api/backups";
 import type { JobSource, PolledJobs } from "../../engines/api/jobs";
 import type { RecoveryAction } from "../../engines/api/recovery";
-import type { AnyEngine, EngineMemory } from "../../engines/api/engine";
+import type { AnyEngine } from "../../engines/api/engine";
+import type { EngineMemory } from "../../engines/api/parts/reading";
 import type { ProbeResultWithRawResponse } from "../../remote/probe/probe";
 import type { ProbePurpose, ProbeRunner } from "../../remote/probe/run-probes";
 import { buildProblemsAlone } from "../problems/build";
@@ -87,7 +88,8 @@ export function createPollCycle(
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
-      const follower = deps.activity && engine.activity && followActivity(deps.activity, cluster.clusterId);
+      const follower =
+        deps.activity && engine.activity?.describeServers && followActivity(deps.activity, cluster.clusterId);
       return async (isOneShot: boolean, usualPurpose: ProbePurpose): Promise<PollResult> => {
         const purpose = follower?.isUnsettled() ? "cycle" : usualPurpose;
         const startedAt = deps.clock.monotonicMs();
@@ -106,37 +108,36 @@ export function createPollCycle(
         ]);
         const [[seen, hostsSeen]] = await Promise.all([gathering, deps.peers.run(gathering)]);
         onObserved(seen as never);
-        const snapshot = engine.snapshot(seen.members);
-        if (engine.remember) deps.remember?.(cluster.clusterId, engine.remember(snapshot));
+        const snapshot = engine.reading.snapshot(seen.members);
+        if (engine.reading.remember) deps.remember?.(cluster.clusterId, engine.reading.remember(snapshot));
         deps.clientCheck?.noteSnapshot(cluster, engine, snapshot);
-        if (deps.watch || isOneShot) deps.peers.note(engine.peerLinks?.(snapshot) ?? []);
+        if (deps.watch || isOneShot) deps.peers.note(engine.model.peerLinks?.(snapshot) ?? []);
         if (isOneShot) await deps.peers.runForNewLinks();
         const storedHistory = await deps.loadPastMetrics(cluster.clusterId, () => ({
-          members: engine.members(snapshot),
-          limits: engine.limits?.(snapshot) ?? [],
-          nodes: host.members(host.snapshot(hostsSeen.members)),
+          members: engine.views.members(snapshot),
+          limits: engine.activity?.limits?.(snapshot) ?? [],
+          nodes: host.views.members(host.reading.snapshot(hostsSeen.members)),
         }));
         const backups = await deps.listBackups?.(cluster.clusterId, {
           polledAt: deps.clock.nowMs() - (deps.clock.monotonicMs() - startedAt),
           isOneShot,
-          describe: () => engine.backups?.describe?.(engine.snapshot(seen.members)) ?? {},
+          describe: () => engine.backups?.describe?.(engine.reading.snapshot(seen.members)) ?? {},
         });
-        const jobs =
-          engine.findJobSource && (await deps.listJobs?.(cluster, engine.findJobSource(snapshot), isOneShot));
+        const jobs = engine.jobs && (await deps.listJobs?.(cluster, engine.jobs.findSource(snapshot), isOneShot));
         const sharedFindings = await deps.readSharedFindings?.(
           cluster,
           isHealthyLevel(previous?.explained.level ?? "ok"),
         );
-        const setupFindings = canInstallStartCheck(engine.recoveries, snapshot)
+        const setupFindings = canInstallStartCheck(engine.recovery.actions, snapshot)
           ? await deps.listStartCheckFindings?.(cluster)
           : [];
-        const entries = engine.members(snapshot);
-        const hostSnapshot = host.snapshot(hostsSeen.members);
-        const servers = engine.activity?.(snapshot) ?? [];
+        const entries = engine.views.members(snapshot);
+        const hostSnapshot = host.reading.snapshot(hostsSeen.members);
+        const servers = engine.activity?.describeServers?.(snapshot) ?? [];
         const activity = await follower?.note({
           servers: deps.clientCheck?.subtractOwnRequests(cluster, servers) ?? servers,
           members: entries,
-          hosts: host.hostActivity?.(hostSnapshot) ?? [],
+          hosts: host.activity?.describeHosts?.(hostSnapshot) ?? [],
           pauseMs,
         });
         const processes = listProcessReadings(seen.members, servers);
@@ -186,8 +187,8 @@ export function createPollCycle(
         });
         const readings = {
           processes,
-          positions: engine.listPositions?.(snapshot) ?? [],
-          unread: engine.listUnreadData?.(snapshot) ?? [],
+          positions: engine.model.listPositions?.(snapshot) ?? [],
+          unread: engine.model.listUnreadData?.(snapshot) ?? [],
           lostWrites: checked?.losses ?? [],
         };
         const assessment = (await deps.explain?.(cluster, poll, readings)) ?? buildProblemsAlone(poll);
@@ -198,7 +199,7 @@ export function createPollCycle(
           explained: assessment,
           last: appendMetricSamples(last, poll.assessment),
         };
-        return { assessment, taken, startedAt, mayOscillate: engine.mayOscillate?.(snapshot) === true };
+        return { assessment, taken, startedAt, mayOscillate: engine.reading.mayOscillate?.(snapshot) === true };
       };
     }),
   );

@@ -40,7 +40,9 @@ export async function sampleUntilSettled<F extends SettingFields, P extends Prob
   const first = latest.seen.members;
   let stalls = listSuspectedStalls(engine, first, first, first);
   const isSettled =
-    !needsRates && latest.assessment.level === "ok" && engine.isSettledByOnePoll?.(engine.snapshot(first));
+    !needsRates &&
+    latest.assessment.level === "ok" &&
+    engine.reading.isSettledByOnePoll?.(engine.reading.snapshot(first));
   const minCycle = isSettled === true ? 1 : 2;
   while (needsAnotherPoll(latest.assessment, stalls, minCycle) && clock.monotonicMs() < untilMs) {
     await pause(sampleIntervalMs);

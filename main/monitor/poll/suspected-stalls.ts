@@ -27,8 +27,8 @@ export function listSuspectedStalls<F extends SettingFields, P extends Probes, S
   current: readonly MemberProbeResults<F, P>[],
 ): readonly SuspectedStall[] {
   const listCritical = (members: readonly MemberProbeResults<F, P>[]): readonly SuspectedStall[] => {
-    const snapshot = engine.snapshot(members);
-    return engine.health.flatMap((rule) =>
+    const snapshot = engine.reading.snapshot(members);
+    return engine.health.rules.flatMap((rule) =>
       rule
         .find(snapshot)
         .flatMap(({ level, unconfirmedReason, evidence }: ConfirmedOrSuspectedProblem) =>

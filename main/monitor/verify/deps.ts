@@ -2,6 +2,7 @@ import { setMaxListeners } from "node:events";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Engine } from "../../engines/api/engine";
+import type { EngineReading } from "../../engines/api/parts/reading";
 import type { Monitor } from "../poll/monitor";
 import type { ConnectionsAndCredentials } from "../../fleet/credentials/connections";
 import { findEngine } from "../../engines/find-engine";
@@ -21,7 +22,9 @@ export interface ComparisonDeps
   readonly runner: { isRecoveryActive(clusterId: string): boolean };
 }
 
-type ComparedEngine<S> = Pick<Engine<never, never, S>, "comparison" | "health" | "versions">;
+interface ComparedEngine<S> extends Pick<Engine<never, never, S>, "health" | "verify"> {
+  readonly reading: Pick<EngineReading<never, never, S>, "versions">;
+}
 
 /** Passes on the snapshot of the last poll. It is built without stored results. */
 export function openLastSnapshot<R>(
@@ -32,7 +35,7 @@ export function openLastSnapshot<R>(
   const members = monitor.findLastReadings(cluster.clusterId);
   if (members === undefined)
     throw new RequestError("unavailable", createMessage("request/nothing-read-yet", { cluster: cluster.name }));
-  return findEngine(cluster).open((engine) => use(engine, engine.snapshot(members)));
+  return findEngine(cluster).open((engine) => use(engine, engine.reading.snapshot(members)));
 }
 
 /** Creates a controller on whose signal one query per member may wait. */

@@ -56,9 +56,9 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
 
   function readCluster(cluster: Cluster, isRequested: boolean): Promise<DriftReading> {
     return openLastSnapshot(deps, cluster, async (engine, snapshot) => {
-      const comparison = engine.comparison?.();
+      const comparison = engine.verify;
       const rules = comparison?.settings ?? { consequences: {} };
-      const versions = engine.versions?.reported(snapshot) ?? [];
+      const versions = engine.reading.versions?.reported(snapshot) ?? [];
       const limiter = createConcurrencyLimiter(maxConcurrentServers);
       const sources = (comparison?.listSettingSources(snapshot, send) ?? []).filter(({ member, revision }) => {
         const key = `${cluster.clusterId} ${member}`;
@@ -77,7 +77,7 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
       );
       const servers = results.flatMap(({ server }) => server ?? []);
       if (!controller.signal.aborted) await saveChanges(deps, cluster, servers, rules);
-      const successorDifferences = engine.health
+      const successorDifferences = engine.health.rules
         .filter(({ code }) => acceptableFindingCodes.includes(code))
         .flatMap((rule) => rule.find(snapshot).map((one) => ({ ...one, code: rule.code })));
       const shown = results.flatMap((one) => one.shown ?? []);
@@ -112,7 +112,7 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
   async function readTopic(cluster: Cluster, topic: string): Promise<SettingsTable> {
     if (deps.monitor.findLastReadings(cluster.clusterId) === undefined) await deps.monitor.refresh(cluster.clusterId);
     return openLastSnapshot(deps, cluster, async (engine, snapshot) => {
-      const { topics, settings, editor } = engine.comparison?.() ?? {};
+      const { topics, settings, editor } = engine.verify ?? {};
       if (topics === undefined || settings === undefined)
         throw new RequestError("refused", createMessage("setting/no-topics"));
       const { shown, gaps } = await readServer(topics.createSource(snapshot, topic, send), settings, "", true);

@@ -32,7 +32,7 @@ async function withDataIo<T>(
 
 function planData(deps: ComparisonDeps, cluster: Cluster, io: DataIo, only: readonly string[]): Promise<DataPlan> {
   return openLastSnapshot(deps, cluster, async (engine, snapshot) => {
-    const plan = await engine.comparison?.().planData?.(snapshot, io);
+    const plan = await engine.verify?.planData?.(snapshot, io);
     if (plan === undefined) throw new ValueUnavailableError(createMessage("verify/no-data"));
     const unmatched = only.find((pattern) => selectUnits(plan.units, [pattern]).length === 0);
     if (unmatched !== undefined)
@@ -45,7 +45,7 @@ async function readMissingGrants(deps: ComparisonDeps, cluster: Cluster, io: Dat
   try {
     return [
       ...((await openLastSnapshot(deps, cluster, (engine, snapshot) =>
-        engine.comparison?.().listMissingGrants?.(snapshot, io),
+        engine.verify?.listMissingGrants?.(snapshot, io),
       )) ?? []),
     ];
   } catch (error) {

@@ -59,8 +59,8 @@ export function startComparisons(services: Omit<ComparisonDeps, "differingPlaces
 
   /** A rebuilt member has the leader's data, and a repaired keyspace the same everywhere, so the old differences are gone. */
   async function forgetRebuiltCopy({ clusterId, action, target, approvedAt }: RunRecord): Promise<void> {
-    const isRebuild = findEngine(getCluster(clusterId)).open(({ recoveries }) =>
-      recoveries.some((one) => one.action === action && one.answers.includes(dataDiffersCode)),
+    const isRebuild = findEngine(getCluster(clusterId)).open(({ recovery }) =>
+      recovery.actions.some((one) => one.action === action && one.answers.includes(dataDiffersCode)),
     );
     if (!isRebuild) return;
     await comparisons.update(clusterId, ({ differences }) => ({
@@ -122,7 +122,7 @@ export function startComparisons(services: Omit<ComparisonDeps, "differingPlaces
 }
 
 function storesData(cluster: Cluster): boolean {
-  return findEngine(cluster).open((engine) => engine.comparison?.().planData !== undefined);
+  return findEngine(cluster).open((engine) => engine.verify?.planData !== undefined);
 }
 
 export function requireData(cluster: Cluster): void {

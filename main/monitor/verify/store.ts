@@ -60,26 +60,32 @@ export function addComparisonResults(
       engine.open((opened) =>
         use({
           ...opened,
-          snapshot: (members) => {
-            const { differences } = store.read(cluster.clusterId);
-            if (differences.length === 0) return opened.snapshot(members);
-            return attachKnownDifferences(opened.snapshot(members), {
-              data: differences.filter((one) => cluster.members.some(({ member }) => member === one.member)),
-            });
+          reading: {
+            ...opened.reading,
+            snapshot: (members) => {
+              const { differences } = store.read(cluster.clusterId);
+              if (differences.length === 0) return opened.reading.snapshot(members);
+              return attachKnownDifferences(opened.reading.snapshot(members), {
+                data: differences.filter((one) => cluster.members.some(({ member }) => member === one.member)),
+              });
+            },
           },
-          consistency: (snapshot) => {
-            // A run that was cut short or limited to some tables says nothing about the whole, unless it found a difference.
-            const verification = store
-              .read(cluster.clusterId)
-              .history.find(
-                ({ state, only, result }) => result === "different" || (state === "done" && only.length === 0),
-              );
-            return {
-              ...opened.consistency(snapshot),
-              ...(verification && {
-                verification: markRepaired(verification, store.read(cluster.clusterId).differences),
-              }),
-            };
+          views: {
+            ...opened.views,
+            consistency: (snapshot) => {
+              // A run that was cut short or limited to some tables says nothing about the whole, unless it found a difference.
+              const verification = store
+                .read(cluster.clusterId)
+                .history.find(
+                  ({ state, only, result }) => result === "different" || (state === "done" && only.length === 0),
+                );
+              return {
+                ...opened.views.consistency(snapshot),
+                ...(verification && {
+                  verification: markRepaired(verification, store.read(cluster.clusterId).differences),
+                }),
+              };
+            },
           },
         }),
       ),

@@ -13,17 +13,20 @@ export function addClosedEvents(engine: AnyEngine, listAcceptances: () => readon
     ...engine,
     open: (use) =>
       engine.open((opened) => {
-        const { dismissalSetting } = opened;
+        const { dismissalSetting } = opened.health;
         if (dismissalSetting === undefined) return use(opened);
         return use({
           ...opened,
-          snapshot: (members) => {
-            const codes = listClosedCodes().join(",");
-            const informed = members.map((one) => {
-              const settings = { ...one.memberConfig.settings, [dismissalSetting]: codes };
-              return { ...one, memberConfig: { ...one.memberConfig, settings } };
-            });
-            return opened.snapshot(informed);
+          reading: {
+            ...opened.reading,
+            snapshot: (members) => {
+              const codes = listClosedCodes().join(",");
+              const informed = members.map((one) => {
+                const settings = { ...one.memberConfig.settings, [dismissalSetting]: codes };
+                return { ...one, memberConfig: { ...one.memberConfig, settings } };
+              });
+              return opened.reading.snapshot(informed);
+            },
           },
         });
       }),

@@ -3,6 +3,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { HostLabel } from "../../../contract/model/readiness";
 import type { ClientCheck } from "../../recovery/client-check/start";
 import type { Engine } from "../../engines/api/engine";
+import type { EngineReading } from "../../engines/api/parts/reading";
 import type { OperationController } from "../shared/controller";
 import type { OperationDeps } from "../shared/execution";
 import type { DutyDeps } from "../readiness/duties/read";
@@ -23,14 +24,9 @@ export interface PatchDeps
   readonly notify: (cluster: Cluster, messages: readonly Message[]) => void;
 }
 
-export type PatchedEngine<S> = Pick<
+export interface PatchedEngine<S> extends Pick<
   Engine<never, never, S>,
-  | "recoveries"
-  | "safety"
-  | "members"
-  | "traits"
-  | "versions"
-  | "evaluateCondition"
-  | "describeClients"
-  | "listReplicaPositions"
->;
+  "traits" | "model" | "views" | "recovery" | "clients"
+> {
+  readonly reading: Pick<EngineReading<never, never, S>, "versions">;
+}

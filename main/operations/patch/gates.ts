@@ -112,7 +112,7 @@ export async function checkClusters(
     const { engine, snapshot } = await viewCluster(deps, clusterId);
     const findBehind = catchUps?.get(clusterId) ?? createCatchUpCheck();
     catchUps?.set(clusterId, findBehind);
-    const replicas = catchUps === undefined ? [] : (engine.listReplicaPositions?.(snapshot) ?? []);
+    const replicas = catchUps === undefined ? [] : (engine.model.listReplicaPositions?.(snapshot) ?? []);
     const reason = checkInSync(engine, snapshot) ?? findBehind(replicas);
     if (reason !== null) return { notes: toNotes(name, [reason]), patienceMs: maxCatchUpMs };
   }

@@ -20,7 +20,7 @@ export interface Leadership {
 }
 
 export function listLeaderships<S>(engine: PatchedEngine<S>, snapshot: S): readonly Leadership[] {
-  const recovery = engine.recoveries.find((one) => hasRecoveryTrait(one, "switchover"));
+  const recovery = engine.recovery.actions.find((one) => hasRecoveryTrait(one, "switchover"));
   if (recovery === undefined) return [];
   const general = [...recovery.blockers(snapshot), ...checkClientsFollow(engine, snapshot)];
   return groupBy(recovery.targets(snapshot), ({ replacedLeader = "" }) => replacedLeader).flatMap((targets) => {
@@ -49,12 +49,12 @@ export function listLeaderships<S>(engine: PatchedEngine<S>, snapshot: S): reado
 function listVoters<S>(engine: PatchedEngine<S>, snapshot: S, leader: string): ReturnType<typeof listCandidates> {
   const declared = listCandidates(engine, snapshot, leader);
   if (declared.candidates.length > 0) return declared;
-  const others = engine.members(snapshot).flatMap(({ member }) => (member === leader ? [] : member));
+  const others = engine.views.members(snapshot).flatMap(({ member }) => (member === leader ? [] : member));
   return { candidates: others, eligible: others };
 }
 
 function checkClientsFollow<S>(engine: PatchedEngine<S>, snapshot: S): readonly Message[] {
-  const path = engine.describeClients?.(snapshot);
+  const path = engine.clients?.describePath?.(snapshot);
   return path?.kind === "fixed"
     ? [createMessage("patch/address-fixed", { address: path.address, member: path.leader })]
     : [];

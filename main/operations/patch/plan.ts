@@ -203,7 +203,7 @@ function listRestoredLeads(hosts: readonly HostFacts[]): readonly LeaderMove[] {
     hosts.flatMap(({ servers }) => servers.map(({ of }) => [of.cluster.clusterId, of] as const)),
   );
   return [...clusters.values()]
-    .filter(({ engine }) => engine.recoveries.some((one) => hasRecoveryTrait(one, "restores-leads")))
+    .filter(({ engine }) => engine.recovery.actions.some((one) => hasRecoveryTrait(one, "restores-leads")))
     .map(({ cluster: { clusterId, name } }) => ({ clusterId, name, from: null, to: null }));
 }
 

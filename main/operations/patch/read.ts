@@ -36,7 +36,7 @@ export function viewCluster(
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const last = poll === "last" ? deps.monitor.findLastReadings(clusterId) : undefined;
     const snapshot =
-      last === undefined ? (await deps.monitor.observe(engine, cluster)).snapshot : engine.snapshot(last);
+      last === undefined ? (await deps.monitor.observe(engine, cluster)).snapshot : engine.reading.snapshot(last);
     const inspectBoots: ClusterView["inspectBoots"] = async (members, reads = new Map()) => {
       const polled = deps.monitor.findLastReadings(clusterId) ?? [];
       const servers = polled.filter(({ memberConfig }) => members.includes(memberConfig.member));
@@ -152,7 +152,8 @@ export async function readVersions(deps: PatchDeps, node: string, poll?: "last")
   for (const { clusterId } of listClustersOn(deps.inventory.read(), [node])) {
     const { cluster, engine, snapshot } = await viewCluster(deps, clusterId, poll);
     const members = listMembersOn(cluster, [node]);
-    for (const { member, product, version, exactVersion = version } of engine.versions?.reported(snapshot) ?? [])
+    for (const { member, product, version, exactVersion = version } of engine.reading.versions?.reported(snapshot) ??
+      [])
       if (members.includes(member)) servers.add(`${product} ${exactVersion}`);
   }
   return { kernel: await readKernelValue(deps, node, "osrelease"), servers: [...servers] };

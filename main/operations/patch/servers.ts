@@ -17,7 +17,7 @@ export interface Server {
 }
 
 export function listServers<S>(engine: PatchedEngine<S>, snapshot: S): readonly Server[] {
-  return engine.members(snapshot).map((one) => {
+  return engine.views.members(snapshot).map((one) => {
     const own = addRoleTraits(engine.traits, one);
     const server = {
       member: one.member,
@@ -38,8 +38,10 @@ export function describeAbsence({ member, state }: Server): Message {
 export function checkInSync<S>(engine: PatchedEngine<S>, snapshot: S): Message | null {
   const absent = listServers(engine, snapshot).find(({ state }) => state !== "running");
   if (absent !== undefined) return describeAbsence(absent);
-  const conditions = engine.recoveries.flatMap((one) => one.listSyncConditions?.(snapshot) ?? []);
-  return conditions.map((one) => engine.evaluateCondition(snapshot, one)).find((reason) => reason !== null) ?? null;
+  const conditions = engine.recovery.actions.flatMap((one) => one.listSyncConditions?.(snapshot) ?? []);
+  return (
+    conditions.map((one) => engine.recovery.evaluateCondition(snapshot, one)).find((reason) => reason !== null) ?? null
+  );
 }
 
 export interface Offer<S> {
@@ -63,7 +65,7 @@ export function listOffers<S>(
 
 function collectOffers<S>(engine: PatchedEngine<S>, snapshot: S, trait: RecoveryTrait): ReadonlyMap<string, Offer<S>> {
   const offers = new Map<string, Offer<S>>();
-  for (const recovery of engine.recoveries.filter((one) => hasRecoveryTrait(one, trait))) {
+  for (const recovery of engine.recovery.actions.filter((one) => hasRecoveryTrait(one, trait))) {
     const general = recovery.blockers(snapshot);
     for (const { target, blockers } of recovery.targets(snapshot))
       if (!offers.has(target)) offers.set(target, { recovery, blockers: [...general, ...blockers] });

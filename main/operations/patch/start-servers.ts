@@ -33,7 +33,7 @@ export function composeRestoration(halves: readonly SecondHalf[]): ComposedRecov
 /** A server that something else has started is only waited for, and stopped if it has the wrong role. */
 function chooseStart<S>(engine: PatchedEngine<S>, snapshot: S, { member, start }: SecondHalf): Step | null {
   if (isStopped(engine, snapshot, member)) return start;
-  const isBack = start.postconditions.every((one) => engine.evaluateCondition(snapshot, one) === null);
+  const isBack = start.postconditions.every((one) => engine.recovery.evaluateCondition(snapshot, one) === null);
   if (isBack && !hasWrongRole(engine, snapshot, start)) return null;
   const wait = buildWaitStep(
     createMessage("patch/step.wait", { member }),
@@ -49,7 +49,7 @@ function isStopped<S>(engine: PatchedEngine<S>, snapshot: S, member: string): bo
 }
 
 function hasWrongRole<S>(engine: PatchedEngine<S>, snapshot: S, { wrongRole }: Step): boolean {
-  return wrongRole?.when.some((one) => engine.evaluateCondition(snapshot, one) === null) === true;
+  return wrongRole?.when.some((one) => engine.recovery.evaluateCondition(snapshot, one) === null) === true;
 }
 
 /** A boot starts a server without asking, so the rules for a start are applied before it, to what the command has left. */
@@ -62,7 +62,7 @@ export function listBootObstacles<S>(
   const { member, start } = half;
   if (hasWrongRole(engine, snapshot, start)) return [createMessage("patch/wrong-role", { member })];
   if (!isStopped(engine, snapshot, member)) return [];
-  const facts = engine.safety?.describeStart(snapshot, member, lookUp) ?? null;
+  const facts = engine.recovery.safety?.describeStart(snapshot, member, lookUp) ?? null;
   if (facts === null) return [];
   return [...checkSavedRole(engine, snapshot, half, lookUp), ...(assessStart(facts).blockers ?? [])];
 }
@@ -75,7 +75,7 @@ function checkSavedRole<S>(
   lookUp?: PlanLookup,
 ): readonly Message[] {
   if (start.wrongRole === undefined || start.hasUnsavedRole || !isStopped(engine, snapshot, member)) return [];
-  const facts = engine.safety?.describeStart(snapshot, member, lookUp);
+  const facts = engine.recovery.safety?.describeStart(snapshot, member, lookUp);
   if (facts?.isSavedAsLeader !== true) return [];
   // The saved role may have gone with the data, as when its file system is not mounted. That is then the cause.
   const missingData = facts.data.kind === "present" ? [] : (assessStart(facts).blockers ?? []);

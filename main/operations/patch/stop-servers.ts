@@ -83,7 +83,7 @@ function cutRestarts<S>(
     const waived = request.acceptsOutage ? (offer.recovery.listServiceConditions?.(member) ?? []) : [];
     const blockers = omitConditions(
       offer.blockers,
-      waived.flatMap((one) => engine.evaluateCondition(snapshot, one) ?? []),
+      waived.flatMap((one) => engine.recovery.evaluateCondition(snapshot, one) ?? []),
     );
     if (blockers.length > 0 && !isPrepared) return refuse({ blockers });
     const plan = waive(offer.recovery.plan(snapshot, member, undefined, lookUp), waived);
@@ -106,7 +106,7 @@ function refuse(rest: PartialRecoveryPlan): Halves {
 }
 
 function sortForStop<S>(engine: PatchedEngine<S>, snapshot: S, members: readonly string[]): readonly string[] {
-  const clusterStop = engine.recoveries.find((one) => hasRecoveryTrait(one, "cluster-stop"));
+  const clusterStop = engine.recovery.actions.find((one) => hasRecoveryTrait(one, "cluster-stop"));
   if (members.length < 2 || clusterStop === undefined) return members;
   const order = clusterStop.plan(snapshot, "all").steps.map(({ stops }) => stops);
   return members.toSorted((one, other) => order.indexOf(one) - order.indexOf(other));

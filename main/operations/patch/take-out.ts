@@ -100,7 +100,7 @@ async function drainWorkers(
   nodes: readonly string[],
 ): Promise<readonly string[]> {
   const { deps, patch } = execution;
-  const { recoveries } = (await viewCluster(deps, clusterId, "last")).engine;
+  const recoveries = (await viewCluster(deps, clusterId, "last")).engine.recovery.actions;
   if (!recoveries.some((one) => hasRecoveryTrait(one, "drain"))) return [];
   const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
   const members = listMembersOn(cluster, nodes);

@@ -168,7 +168,7 @@ export async function tryHostTasks(
   const host = cluster.nodes.find((one) => one.node === node);
   if (host === undefined)
     return { plans: [], blockers: [createMessage("request/node-unknown", { node })], remarks: [] };
-  const emptySnapshot = hostMonitoringEngine.open((engine): unknown => engine.snapshot([]));
+  const emptySnapshot = hostMonitoringEngine.open((engine): unknown => engine.reading.snapshot([]));
   const responses: PlanResponse[] = [];
   for (const { recovery } of listHostTasks(work, node))
     responses.push(await deps.runner.rehearse(buildHostScope(host), recovery, node, emptySnapshot, deps.reads));

@@ -81,14 +81,14 @@ async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Clust
   const expected = listExpectedMembers(cluster, (await survey.observe(cluster)).assessment).map(({ member }) => member);
   const running = readings.filter(({ memberConfig }) => expected.includes(memberConfig.member));
   return deps.getEngineForCluster(cluster).open(async (engine) => {
-    const snapshot = engine.snapshot(readings);
+    const snapshot = engine.reading.snapshot(readings);
     return {
       preflight,
       connections,
       nextBoots: await inspectNextBoots({ ...deps, access: shareReads(deps.access, reads) }, engine, snapshot, running),
-      clients: engine.describeClients?.(snapshot) ?? { kind: "by-protocol" },
-      failoverTools: engine.listFailoverTools?.(snapshot) ?? [],
-      startingReadOnly: engine.listStartingReadOnly?.(snapshot) ?? [],
+      clients: engine.clients?.describePath?.(snapshot) ?? { kind: "by-protocol" },
+      failoverTools: engine.model.listFailoverTools?.(snapshot) ?? [],
+      startingReadOnly: engine.model.listStartingReadOnly?.(snapshot) ?? [],
     };
   });
 }

@@ -9,7 +9,7 @@ import type { FailureDomain } from "../../../contract/model/readiness";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import type { DriftReport, VerificationStatus } from "../../../contract/model/verification";
-import type { ClientPath } from "../../engines/api/engine";
+import type { ClientPath } from "../../engines/api/parts/clients";
 import type { ConnectionSurvey } from "../../engines/shared/connections/survey";
 import type { BootCondition } from "../../engines/shared/control/boot";
 import type { RebootRemark } from "../../engines/api/reboot";

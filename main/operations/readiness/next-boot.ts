@@ -56,12 +56,12 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
   const server = { member, control: String(settings["control"] ?? ""), account: String(settings["account"] ?? "") };
   const read = createOnDemandReader(deps);
   const { own, configuration, damage } = await resolveLookups(read, (lookUp) => ({
-    own: engine.inspectReboot?.(snapshot, member, lookUp) ?? {},
-    damage: engine.safety?.describeStart(snapshot, member, lookUp)?.damage,
-    configuration: engine.safety?.inspectConfiguration?.(snapshot, member, lookUp) ?? {},
+    own: engine.model.inspectReboot?.(snapshot, member, lookUp) ?? {},
+    damage: engine.recovery.safety?.describeStart(snapshot, member, lookUp)?.damage,
+    configuration: engine.recovery.safety?.inspectConfiguration?.(snapshot, member, lookUp) ?? {},
   }));
 
-  const listed = engine.diagnostics?.listFiles(memberConfig, snapshot).directories ?? [];
+  const listed = engine.health.diagnostics?.listFiles(memberConfig, snapshot).directories ?? [];
   const withData = own.keepsNoData === true ? [] : listDataDirectories(engine, snapshot, memberConfig);
   const directories = {
     data: [...listHostPaths(server, withData), ...(own.directories ?? [])],
@@ -88,7 +88,7 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
     remarks.push(...(await resolveLookups(read, (lookUp) => inspectOpenFiles(owner, pid, directories.data, lookUp))));
 
   const access = deps.access.node(node);
-  for (const check of engine.safety?.listStartChecks(snapshot, member) ?? [])
+  for (const check of engine.recovery.safety?.listStartChecks(snapshot, member) ?? [])
     if (check.kind === "validates") remarks.push(...(await validateForBoot(access, server, check)));
   return [...remarks, ...(await inspectStartCommands(access, server, own.role, await loadKnownPrograms()))];
 }
@@ -100,7 +100,7 @@ export function listDataDirectories<F extends SettingFields, P extends Probes, S
   memberConfig: MemberConfig<F>,
 ): readonly string[] {
   if (hasTrait(engine.traits, `${engine.id}/title`, "no-data")) return [];
-  const listed = engine.diagnostics?.listFiles(memberConfig, snapshot).directories ?? [];
+  const listed = engine.health.diagnostics?.listFiles(memberConfig, snapshot).directories ?? [];
   return listed.filter(({ content }) => content !== "investigate/content.logs").map(({ path }) => path);
 }
 

@@ -88,7 +88,9 @@ export async function runLossTrials(
     const needsFailover = assessment.ifGone.some(
       (one) => own.includes(one.member) && classifyImpact(one) === "failover",
     );
-    const connects = deps.getEngineForCluster(cluster).open(({ safety }) => safety?.listConnections !== undefined);
+    const connects = deps
+      .getEngineForCluster(cluster)
+      .open(({ recovery }) => recovery.safety?.listConnections !== undefined);
     const known = recent?.find(assessment);
     if (known !== undefined) connections.set(cluster.clusterId, known);
     const needsSurvey = connects && own.length > 0 && assessment.members.length > 1 && known === undefined;

@@ -102,14 +102,14 @@ async function pollCluster(
   if (assessment === null || readings === undefined)
     throw new RequestError("unavailable", createMessage("request/nothing-read-yet", { cluster: name }));
   return deps.getEngineForCluster(cluster).open((engine) => {
-    const snapshot = engine.snapshot(readings);
+    const snapshot = engine.reading.snapshot(readings);
     return {
       cluster,
       assessment,
       isStale: poll === "last" && isStale(assessment, deps.clock.nowMs()),
       dependencies,
-      predictImpacts: (ended) => engine.failureImpact(snapshot, ended),
-      survivesWithout: (service, ended) => engine.survivesWithout?.(snapshot, service, ended) ?? false,
+      predictImpacts: (ended) => engine.model.failureImpact(snapshot, ended),
+      survivesWithout: (service, ended) => engine.platform?.survivesWithout?.(snapshot, service, ended) ?? false,
     };
   });
 }

@@ -71,11 +71,12 @@ async function tryWayBack(
   snapshot: unknown,
 ): Promise<PlannedSteps> {
   let assessed = mergePartialRecoveryPlans();
-  if (getEngineForCluster(cluster).open(({ safety }) => safety?.listConnections === undefined)) return assessed;
+  if (getEngineForCluster(cluster).open(({ recovery }) => recovery.safety?.listConnections === undefined))
+    return assessed;
   const trial: ComposedRecovery = {
     action,
     baseEffect: "none",
-    plan: ({ safety }, now, lookUp = () => null) => {
+    plan: ({ recovery: { safety } }, now, lookUp = () => null) => {
       const needs = tryOccasion(safety ?? {}, now, { kind: "promotion", member: from }, lookUp);
       assessed = mergePartialRecoveryPlans(assessConnections(needs, false));
       return assessed;

@@ -18,8 +18,8 @@ export async function readClusterState(monitor: Monitor, send: SendQuery, cluste
   if (assessment === null || members === undefined)
     throw new RecoveryError("refused", createMessage("request/nothing-read-yet", { cluster: name }));
   const { rules, sources } = findEngine(cluster).open((engine) => {
-    const comparison = engine.comparison?.();
-    const all = comparison?.listSettingSources(engine.snapshot(members), send) ?? [];
+    const comparison = engine.verify;
+    const all = comparison?.listSettingSources(engine.reading.snapshot(members), send) ?? [];
     return { rules: comparison?.settings ?? { consequences: {} }, sources: all.filter((one) => "readRunning" in one) };
   });
   const limiter = createConcurrencyLimiter(maxConcurrentServers);

@@ -6,7 +6,7 @@ import type { RecoveryAction, RecoveryTarget, WayBack } from "../../engines/api/
 import { rankTakeoverGroups } from "../../engines/shared/safety/candidate-ranking";
 import { listPromotionBlockers } from "../../engines/shared/safety/takeover";
 
-export type RehearsedEngine<S> = Pick<Engine<never, never, S>, "recoveries" | "safety">;
+export type RehearsedEngine<S> = Pick<Engine<never, never, S>, "recovery">;
 
 export interface TrialRestart {
   readonly action: string | null;
@@ -33,7 +33,7 @@ export interface Route {
 type Refusal = { readonly objections: readonly Message[] };
 
 export function chooseRoute<S>(engine: RehearsedEngine<S>, snapshot: S, wanted?: string): Route | Refusal {
-  const recovery = engine.recoveries.find((one) => hasRecoveryTrait(one, "switchover"));
+  const recovery = engine.recovery.actions.find((one) => hasRecoveryTrait(one, "switchover"));
   if (recovery === undefined) return { objections: [createMessage("rehearsal/no-switchover")] };
   const chosen = chooseTarget(recovery, snapshot, wanted);
   if ("objections" in chosen) return chosen;
@@ -71,7 +71,7 @@ function chooseTarget<S>(recovery: RecoveryAction<S>, snapshot: S, wanted?: stri
 }
 
 export function listCandidates<S>(
-  { safety }: RehearsedEngine<S>,
+  { recovery: { safety } }: RehearsedEngine<S>,
   snapshot: S,
   leader: string,
 ): { readonly candidates: readonly string[]; readonly eligible: readonly string[] } {
@@ -82,8 +82,8 @@ export function listCandidates<S>(
   return { candidates, eligible: candidates.filter((member) => listPromotionBlockers(group, member).length === 0) };
 }
 
-function findRestart<S>({ recoveries }: RehearsedEngine<S>, snapshot: S, member: string): string | null {
-  const offers = recoveries
+function findRestart<S>({ recovery }: RehearsedEngine<S>, snapshot: S, member: string): string | null {
+  const offers = recovery.actions
     .filter((one) => hasRecoveryTrait(one, "start"))
     .flatMap((one) =>
       one.targets(snapshot).flatMap((own) => (own.starts === member ? { ...own, action: one.action } : [])),

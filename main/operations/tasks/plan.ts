@@ -39,7 +39,7 @@ export function composeTask(
       const faults = listValueFaults(task, values);
       if (faults.length > 0) return mergePartialRecoveryPlans({ blockers: faults });
       const chosen = chooseServers(
-        engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one)),
+        engine.views.members(snapshot).map((one) => addRoleTraits(engine.traits, one)),
         task.runsOn,
       );
       if ("code" in chosen) return mergePartialRecoveryPlans({ blockers: [chosen] });
@@ -49,7 +49,10 @@ export function composeTask(
         const saved = cluster.members.find((one) => one.member === member) ?? { member, node, settings: {} };
         const config = buildMemberConfig(engine, saved);
         const { host, port }: Readonly<Record<string, unknown>> = config.settings;
-        const address = { host: formatSetting(host), port: formatSetting(engine.client?.(config)?.port ?? port) };
+        const address = {
+          host: formatSetting(host),
+          port: formatSetting(engine.clients?.describeProgram?.(config)?.port ?? port),
+        };
         return buildTaskSteps(task, values, { member, node, ...address }, backup);
       });
       return mergePartialRecoveryPlans({

@@ -46,7 +46,9 @@ export function createLocateHandlers(
       const readOnly = deps.runner.explainReadOnly(clusterId);
       if (readOnly !== null) refuse(createMessage("terminal/read-only", { name: cluster.name }));
       const findClient = (member: Member): ClientProgram | null =>
-        deps.getEngineForCluster(cluster).open((engine) => engine.client?.(buildMemberConfig(engine, member)) ?? null);
+        deps
+          .getEngineForCluster(cluster)
+          .open((engine) => engine.clients?.describeProgram?.(buildMemberConfig(engine, member)) ?? null);
       deps.fleet.syncLogins();
       const assessment = await readRoles(request);
       const chosen = chooseMember(cluster, assessment, server, wantsClient ? findClient : null);

@@ -61,12 +61,12 @@ export function createClientCheckHandlers(
 }
 
 export function requireCanary(engine: AnyEngine): void {
-  if (engine.open(({ canary }) => canary === undefined)) refuse(createMessage("access/canary.none"));
+  if (engine.open(({ clients }) => clients?.canary === undefined)) refuse(createMessage("access/canary.none"));
 }
 
 /** Returns the query as it is stored. */
 export function checkQuery(engine: AnyEngine, query: ClientQuery): ClientQuery {
-  if (engine.open((opened) => opened.buildClientQuery === undefined)) refuse(createMessage("access/query.none"));
+  if (engine.open((opened) => opened.clients?.buildQuery === undefined)) refuse(createMessage("access/query.none"));
   const statement = trimStatement(query.statement);
   const fault = findStatementFault(statement);
   return fault === null ? { ...query, statement } : refuse(fault);

@@ -69,7 +69,9 @@ export function openClusterCheck(deps: ClientCheckDeps, cluster: Cluster): OpenC
       },
       (node, call) => deps.wire.call(deps.access.node(node), call, passwordDeadlineMs),
     );
-    const isCounted = deps.getEngineForCluster(cluster).open(({ canary }) => canary?.isCountedAsRequest === true);
+    const isCounted = deps
+      .getEngineForCluster(cluster)
+      .open(({ clients }) => clients?.canary?.isCountedAsRequest === true);
     return createCanary({
       ...hosts,
       writerId: randomBytes(4).toString("hex"),
@@ -99,7 +101,7 @@ export function openClusterCheck(deps: ClientCheckDeps, cluster: Cluster): OpenC
 
 function openPorts(deps: ClientCheckDeps, cluster: Cluster): PortFollower {
   const { clusterId } = cluster;
-  const greeting = deps.getEngineForCluster(cluster).open((engine) => engine.greeting);
+  const greeting = deps.getEngineForCluster(cluster).open((engine) => engine.clients?.greeting);
   let records = portRecordsSchema.safeParse(deps.portRecords.find(clusterId)).data ?? {};
 
   async function findSshAddress(node: string): Promise<string> {

@@ -16,19 +16,19 @@ export function createSceneBuilder(): SceneBuilder {
   return (engine, snapshot) => {
     let route: CanaryRoute | undefined;
     return {
-      endpoints: engine.listEndpoints?.(snapshot) ?? [],
-      links: engine.peerLinks?.(snapshot) ?? [],
+      endpoints: engine.clients?.listEndpoints?.(snapshot) ?? [],
+      links: engine.model.peerLinks?.(snapshot) ?? [],
       depths: [
-        ...(engine.canary ? (["canary"] as const) : []),
-        ...(engine.buildClientQuery ? (["query"] as const) : []),
+        ...(engine.clients?.canary ? (["canary"] as const) : []),
+        ...(engine.clients?.buildQuery ? (["query"] as const) : []),
       ],
-      defaultIntervalMs: engine.canary?.intervalMs,
+      defaultIntervalMs: engine.clients?.canary?.intervalMs,
       findRoute: () => {
-        router ??= engine.canary?.createRouter();
+        router ??= engine.clients?.canary?.createRouter();
         // The cast is safe because all snapshots of a cluster come from one engine.
         return (route ??= router?.(snapshot as never) ?? { kind: "open", lanes: [] });
       },
-      buildQuery: (query) => engine.buildClientQuery?.(snapshot, query) ?? null,
+      buildQuery: (query) => engine.clients?.buildQuery?.(snapshot, query) ?? null,
     };
   };
 }

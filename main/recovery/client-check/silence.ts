@@ -14,14 +14,17 @@ export function addCanaryToSnapshots(engine: AnyEngine, { nodes }: Cluster, cana
     ...engine,
     open: (use) =>
       engine.open((opened) => {
-        if (opened.canary === undefined) return use(opened);
+        if (opened.clients?.canary === undefined) return use(opened);
         return use({
           ...opened,
-          snapshot: (members) => {
-            if (!canary.isInstalled()) return opened.snapshot(members);
-            return opened.snapshot(
-              members.map((one) => ({ ...one, canary: { unansweredMs: listSilences(one.memberConfig.node) } })),
-            );
+          reading: {
+            ...opened.reading,
+            snapshot: (members) => {
+              if (!canary.isInstalled()) return opened.reading.snapshot(members);
+              return opened.reading.snapshot(
+                members.map((one) => ({ ...one, canary: { unansweredMs: listSilences(one.memberConfig.node) } })),
+              );
+            },
           },
         });
       }),

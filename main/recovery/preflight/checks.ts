@@ -37,20 +37,23 @@ export function chooseRecoveryDryRunScenarios<F extends SettingFields, P extends
 ): readonly DryRunScenariosForAction<S>[] {
   const simulator = createSimulator(engine, members);
   const { now } = simulator;
-  const declared = engine.preflight?.outages?.(simulator) ?? [];
+  const declared = engine.recovery.preflight?.outages?.(simulator) ?? [];
   const names = members.map(({ memberConfig }) => memberConfig.member);
-  const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
-  const roleBlockers: readonly string[] = engine.preflight?.roleBlockers ?? [];
+  const outages = [
+    ...declared,
+    ...listStartOutages(engine.recovery.actions, simulator, names.slice(0, maxTrials), declared),
+  ];
+  const roleBlockers: readonly string[] = engine.recovery.preflight?.roleBlockers ?? [];
   // Check for unsupported versions only if at least one server reported its version. Unknown versions are left to
   // planning, because an unknown version blocks a recovery only for some target servers.
-  const { versions } = engine;
+  const { versions } = engine.reading;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
-  const needed = engine.recoveries.filter(({ isSetup }) => isSetup !== true);
+  const needed = engine.recovery.actions.filter(({ isSetup }) => isSetup !== true);
   return needed.map((recovery): DryRunScenariosForAction<S> => {
     const { action } = recovery;
-    if (engine.preflight?.needOptions?.includes(action) === true)
+    if (engine.recovery.preflight?.needOptions?.includes(action) === true)
       return { action, trials: [], blockers: [], notes: [createMessage("discover/preflight.needs-options")] };
-    const isRoutine = engine.preflight?.routine.includes(action) === true;
+    const isRoutine = engine.recovery.preflight?.routine.includes(action) === true;
     const relevant = outages.flatMap((outage) =>
       outage.recoveries.filter((one) => one.action === action).map(({ targets }) => ({ ...outage, targets })),
     );
@@ -124,12 +127,14 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
     names: readonly string[],
     change: (member: MemberProbeResults<F, P>) => MemberProbeResults<F, P>,
   ): S =>
-    engine.snapshot(members.map((member) => (names.includes(member.memberConfig.member) ? change(member) : member)));
+    engine.reading.snapshot(
+      members.map((member) => (names.includes(member.memberConfig.member) ? change(member) : member)),
+    );
   return {
-    now: engine.snapshot(members),
+    now: engine.reading.snapshot(members),
     kill: (names, liveness) =>
       simulate(names, (member) => {
-        const probes: Probes = engine.probes(member.memberConfig);
+        const probes: Probes = engine.reading.probes(member.memberConfig);
         const reason = createMessage("ssh/dial-refused", {
           node: member.memberConfig.node,
           target: member.memberConfig.member,

@@ -110,26 +110,27 @@ function planRecoveries(
     // Poll twice, because some recovery conditions compare a value with its value in the previous poll.
     const first = await pollClusterMembers(reader, engine, cluster.members, null);
     const { members } = await pollClusterMembers(reader, engine, cluster.members, first, "recovery");
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     const { survey, readings } = await surveyConnections(
-      engine.safety,
+      engine.recovery.safety,
       snapshot,
       surveyed,
       createPacedReader({ ...deps, access: shareReads(deps.access, reads) }),
     );
     const recoveries = await Promise.all(
-      chooseRecoveryDryRunScenarios({ ...engine, recoveries: engine.recoveries.filter(isWanted) }, members).map(
-        async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
-          const checks = await Promise.all(
-            trials
-              .filter(({ scenario }) => scenario === null || !skipsOutages)
-              .map((one) => plan(action, { ...one, snapshot: attachSurveyedReadings(one.snapshot, readings) })),
-          );
-          return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
-        },
-      ),
+      chooseRecoveryDryRunScenarios(
+        { ...engine, recovery: { ...engine.recovery, actions: engine.recovery.actions.filter(isWanted) } },
+        members,
+      ).map(async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
+        const checks = await Promise.all(
+          trials
+            .filter(({ scenario }) => scenario === null || !skipsOutages)
+            .map((one) => plan(action, { ...one, snapshot: attachSurveyedReadings(one.snapshot, readings) })),
+        );
+        return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
+      }),
     );
-    const problems = engine.health
+    const problems = engine.health.rules
       .filter(({ findsUnmonitored }) => findsUnmonitored)
       .flatMap((rule) => rule.find(snapshot).map(({ facts }): Message => ({ code: rule.code, facts: { ...facts } })));
     const rank = ({ status }: RecoveryActionPreflightResult): number => preflightStatusSchema.options.indexOf(status);

@@ -31,8 +31,8 @@ export function createRunFactRecorder(
   /** Compares a fenced member with its successor, and says what was lost. The list is empty if there is nothing to compare. */
   async function compareFenced(cluster: Cluster, member: string): Promise<readonly Message[]> {
     const found = await context.getEngineForCluster(cluster).open(async (engine) => {
-      if (engine.safety?.describeStrandedWrites === undefined) return null;
-      return compareReplacedLeader(performer, engine.safety, await monitor.observe(engine, cluster), member);
+      if (engine.recovery.safety?.describeStrandedWrites === undefined) return null;
+      return compareReplacedLeader(performer, engine.recovery.safety, await monitor.observe(engine, cluster), member);
     });
     if (found === null) return [];
     const { comparison, command = "", doubtedCount = 0 } = found;
@@ -52,7 +52,7 @@ export function createRunFactRecorder(
   async function recordLeader(cluster: Cluster, { runId, operator }: RunRecord, member: string): Promise<void> {
     const memory = await context.getEngineForCluster(cluster).open(async (engine) => {
       const { snapshot } = await monitor.observe(engine, cluster);
-      return engine.remember?.(snapshot).value;
+      return engine.reading.remember?.(snapshot).value;
     });
     const timeline = recallIfLedLast(memory, member)?.timeline ?? null;
     await store.publish(cluster, [

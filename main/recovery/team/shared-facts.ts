@@ -236,7 +236,7 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
 }
 
 export function isFenceAction(engine: AnyEngine, action: string): boolean {
-  return engine.open(({ recoveries }) =>
-    recoveries.some((one) => one.action === action && one.planDeferredFence !== undefined),
+  return engine.open(({ recovery }) =>
+    recovery.actions.some((one) => one.action === action && one.planDeferredFence !== undefined),
   );
 }

@@ -64,7 +64,9 @@ export async function measureIncidentLosses(
   for (const part of incident.parts) {
     const cluster = deps.inventory.read().find(({ clusterId }) => clusterId === part.cluster.clusterId);
     if (cluster === undefined || deps.runner.isRecoveryActive(cluster.clusterId)) continue;
-    if (deps.getEngineForCluster(cluster).open((engine) => engine.safety?.describeStrandedWrites === undefined))
+    if (
+      deps.getEngineForCluster(cluster).open((engine) => engine.recovery.safety?.describeStrandedWrites === undefined)
+    )
       continue;
     for (const leader of listReplacedLeaders(part).filter((one) => isStillComparable(part, one))) {
       const { member } = leader;
@@ -93,7 +95,8 @@ function measureReplacedLeader(
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const { snapshot, takenAt } = await deps.monitor.observe(engine, cluster);
     const reader = { read: createOnDemandReader(deps) };
-    const { comparison } = (await compareReplacedLeader(reader, engine.safety, { snapshot, takenAt }, member)) ?? {};
+    const { comparison } =
+      (await compareReplacedLeader(reader, engine.recovery.safety, { snapshot, takenAt }, member)) ?? {};
     if (comparison !== undefined) deps.runner.addComparison(cluster.clusterId, comparison);
     if (comparison?.count === null && comparison.doubts[0] !== undefined) {
       const { code, facts } = comparison.doubts[0];

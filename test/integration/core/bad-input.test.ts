@@ -354,7 +354,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("a password in primary_conninfo never leaves the server, in any syntax", async () => {
     const member = { member: "keel-1", node: "keel-1", settings: { host: "", dataDirectory: "", binDirectory: "" } };
     const statement = postgresql.open((opened) => {
-      const ask = opened.probes(buildMemberConfig(opened, member))["state"]?.ask;
+      const ask = opened.reading.probes(buildMemberConfig(opened, member))["state"]?.ask;
       return ask?.kind === "postgres" ? ask.statement : "";
     });
     const written = [

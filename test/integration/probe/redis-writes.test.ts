@@ -83,8 +83,8 @@ describe.skipIf(isMissing)("a real Redis master that responds but completes no w
       last = await pollClusterMembers(deps, engine, members, last, purpose);
       const [{ readings }] = last.members;
       expect(readings.info.kind).toBe("value");
-      const snapshot = engine.snapshot(last.members);
-      const findings = engine.health
+      const snapshot = engine.reading.snapshot(last.members);
+      const findings = engine.health.rules
         .filter(({ code }: UntypedValue) => writeFindingPattern.test(code))
         .flatMap(({ code, level, find }: UntypedValue) =>
           find(snapshot)

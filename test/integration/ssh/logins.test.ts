@@ -318,8 +318,8 @@ async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonl
         [{ member: "node", node: "node", settings: {} }],
         null,
       );
-      const rule = engine.health.find(({ code }) => code === "linux/LoginCertificateEnds");
-      return rule?.find(engine.snapshot(members)) ?? [];
+      const rule = engine.health.rules.find(({ code }) => code === "linux/LoginCertificateEnds");
+      return rule?.find(engine.reading.snapshot(members)) ?? [];
     });
   } finally {
     await access.close();

@@ -22,7 +22,7 @@ it.each([cassandra, elasticsearch, etcd, hbase, hdfs, kafka, zookeeper])(
   (one) => {
     const engine = one.open((opened) => opened);
     const servers = listCaseNames(engine.id).flatMap((name) =>
-      engine.activity(engine.snapshot(replayCase(engine, name))),
+      engine.activity?.describeServers(engine.reading.snapshot(replayCase(engine, name))),
     );
     expect(servers.length).toBeGreaterThan(0);
     expect(

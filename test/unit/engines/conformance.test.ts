@@ -63,8 +63,8 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
       }
       const excused = notRecorded(id);
       // Whether a set-up is offered does not depend on the state of a cluster.
-      const actions = engine.open(({ recoveries }) =>
-        recoveries.flatMap(({ action, isSetup }) => (isSetup ? [] : action)),
+      const actions = engine.open(({ recovery }) =>
+        recovery.actions.flatMap(({ action, isSetup }) => (isSetup ? [] : action)),
       );
       const all = [...engine.findings, ...actions];
       expect(all.filter((code) => !seen.has(code) && excused[code] === undefined)).toEqual([]);

@@ -9,7 +9,7 @@ const manual = readFileSync(new URL("../../../docs/engines/README.md", import.me
 
 describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ engine }) => {
   it("declares the versions that the manual lists", () => {
-    const products = engine.open(({ versions }) => Object.entries(versions?.products ?? {}));
+    const products = engine.open(({ reading }) => Object.entries(reading.versions?.products ?? {}));
     expect(products).not.toEqual([]);
     for (const [product, { reads, recovers }] of products)
       expect(manual).toMatch(new RegExp(`\\| ${product} +\\| ${reads.join(" to ")} +\\|.*${recovers.join(" to ")}`));
@@ -19,8 +19,8 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
     const isRead = engine.open((opened) =>
       ["healthy", ...listCaseNames(engine.id)].some(
         (name) =>
-          opened.versions &&
-          listVersionBlockers(opened.versions, opened.snapshot(replayCase(opened, name))).length === 0,
+          opened.reading.versions &&
+          listVersionBlockers(opened.reading.versions, opened.reading.snapshot(replayCase(opened, name))).length === 0,
       ),
     );
     expect(isRead).toBe(true);
@@ -28,7 +28,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
 
   it("reports an unmonitored member, and is not green if any one member is missing", () => {
     engine.open((opened) => {
-      const codes = opened.health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
+      const codes = opened.health.rules.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
       const members = replayCase(opened, "healthy");
       const assessments = members.map((omitted) => ({
         omitted: omitted.memberConfig.member,

@@ -34,8 +34,8 @@ function collectMessages(value: unknown): readonly Message[] {
 
 /** Returns what the user sees of a case: the assessment and every offered plan, without the steps' commands. */
 function shown<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, name: string): unknown {
-  const snapshot = engine.snapshot(replayCase(engine, name));
-  const plans = engine.recoveries
+  const snapshot = engine.reading.snapshot(replayCase(engine, name));
+  const plans = engine.recovery.actions
     .filter((recovery) => recovery.blockers(snapshot).length === 0)
     .flatMap((recovery) =>
       recovery

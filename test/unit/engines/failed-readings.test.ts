@@ -23,8 +23,8 @@ function listBlockersWithout(engineId: string, name: string, action: string, mem
       const reachability = probe === "" ? { state: "unreachable", reason, since: 0 } : one.reachability;
       return { ...one, reachability, readings: Object.fromEntries(readings) as typeof one.readings } as typeof one;
     });
-    const snapshot = opened.snapshot(members);
-    const recovery = opened.recoveries.find((one) => one.action === `${engineId}/${action}`);
+    const snapshot = opened.reading.snapshot(members);
+    const recovery = opened.recovery.actions.find((one) => one.action === `${engineId}/${action}`);
     if (recovery === undefined) throw new Error(`there is no action ${action}`);
     const general = recovery.blockers(snapshot);
     return new Map(recovery.targets(snapshot).map(({ target, blockers }) => [target, [...general, ...blockers]]));
@@ -127,8 +127,8 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
     engine.open((opened: UntypedValue) => {
       const members: UntypedValue[] = [...replayCase(opened, name)];
       const listOffered = (from: UntypedValue[]): string[] => {
-        const snapshot = opened.snapshot(from);
-        return opened.recoveries
+        const snapshot = opened.reading.snapshot(from);
+        return opened.recovery.actions
           .filter((recovery: UntypedValue) => recovery.blockers(snapshot).length === 0)
           .flatMap(({ action, targets }: UntypedValue) =>
             targets(snapshot).flatMap(({ target, blockers }: UntypedValue) =>

@@ -241,9 +241,9 @@ it("reports the impact of a further loss in clusters that are already degraded",
 it("reports an outage for every engine if all its servers are lost", () => {
   const without = (engine: AnyEngine): string =>
     engine.open((opened) => {
-      const snapshot = opened.snapshot(replayCase(opened, "healthy"));
-      const all = new Set(opened.members(snapshot).map(({ member }) => member));
-      return getMostSevereLevel(opened.failureImpact(snapshot, all));
+      const snapshot = opened.reading.snapshot(replayCase(opened, "healthy"));
+      const all = new Set(opened.views.members(snapshot).map(({ member }) => member));
+      return getMostSevereLevel(opened.model.failureImpact(snapshot, all));
     });
   expect(engines.filter((one) => without(one) !== "critical").map(({ id }) => id)).toEqual([]);
 });

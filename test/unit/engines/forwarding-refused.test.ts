@@ -11,7 +11,7 @@ function assessWithout(engine, code: string, hostCount: number) {
   const cutOff = members.map((member) => {
     const { node } = member.memberConfig;
     if (!hosts.includes(node)) return member;
-    const probes = engine.probes(member.memberConfig);
+    const probes = engine.reading.probes(member.memberConfig);
     const reason = createMessage(code, { node, target: "127.0.0.1:1", problem: "open failed" });
     const readings = Object.entries(member.readings).map(([name, reading]) =>
       ["read", "run"].includes(probes[name].ask.kind) || reading.kind !== "value"

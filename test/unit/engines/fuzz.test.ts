@@ -61,7 +61,7 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
       for (const name of listCaseNames(id))
         for (const { member, probes } of readCase(id, name).members)
           engine.open((opened) => {
-            for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member))))
+            for (const [probe, { parse }] of Object.entries(opened.reading.probes(buildMemberConfig(opened, member))))
               if (
                 !recorded.has(probe) &&
                 probes[getStoredProbeName(probe)] !== undefined &&

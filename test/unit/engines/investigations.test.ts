@@ -11,13 +11,13 @@ const isSerious = ({ level }) => level === "degraded" || level === "critical";
 function listSeriousRules(engine) {
   const recorded = listCaseNames(engine.id).flatMap((name) => readExpected(engine.id, name)?.findings ?? []);
   const raised = new Set(recorded.filter(isSerious).map(({ code }) => code));
-  return engine.health.filter((rule) => isSerious(rule) || raised.has(rule.code));
+  return engine.health.rules.filter((rule) => isSerious(rule) || raised.has(rule.code));
 }
 
 describe.each([hostMonitoringEngine, ...engines].map((one) => [one.id, one.open((engine) => engine)]))(
   "the investigations of %s",
   (id, engine) => {
-    const table = id === hostMonitoringEngine.id ? { investigations: hostInvestigations } : engine.diagnostics;
+    const table = id === hostMonitoringEngine.id ? { investigations: hostInvestigations } : engine.health.diagnostics;
 
     it("cover every finding that can be degraded or critical", () => {
       const rules = listSeriousRules(engine);
@@ -26,14 +26,14 @@ describe.each([hostMonitoringEngine, ...engines].map((one) => [one.id, one.open(
     });
 
     it("cover every symptom, which is a finding without a remedy", () => {
-      const symptoms = engine.health.filter(({ code }) => catalogues.en[`${code}.remedy`] === undefined);
+      const symptoms = engine.health.rules.filter(({ code }) => catalogues.en[`${code}.remedy`] === undefined);
       expect(symptoms.filter((rule) => !Array.isArray(findInvestigation(table, rule))).map(({ code }) => code)).toEqual(
         [],
       );
     });
 
     it("send nobody to a log from a finding that states its cause", () => {
-      const stating = engine.health.filter((rule) => findInvestigation(table, rule) === "states-its-cause");
+      const stating = engine.health.rules.filter((rule) => findInvestigation(table, rule) === "states-its-cause");
       const sendsToLog =
         /\b(?:check|see|read|look (?:at|in)|search) [^.]{0,40}\b(?<!(?:binary|relay|edit|transaction) )logs?\b/i;
       expect(
@@ -44,14 +44,16 @@ describe.each([hostMonitoringEngine, ...engines].map((one) => [one.id, one.open(
     if (id === hostMonitoringEngine.id) return;
 
     it("include the engine's checks of an exit", () => {
-      expect(findInvestigation(table, { code: `${id}/Any`, kind: "stopped" })).toBe(engine.diagnostics.exitChecks);
+      expect(findInvestigation(table, { code: `${id}/Any`, kind: "stopped" })).toBe(
+        engine.health.diagnostics.exitChecks,
+      );
     });
 
     it("have a name and a remedy for each content of a directory", () => {
       const members = replayCase(engine, "healthy");
-      const snapshot = engine.snapshot(members);
+      const snapshot = engine.reading.snapshot(members);
       const directories = members.flatMap(
-        ({ memberConfig }) => engine.diagnostics.listFiles(memberConfig, snapshot).directories,
+        ({ memberConfig }) => engine.health.diagnostics.listFiles(memberConfig, snapshot).directories,
       );
       const contents = directories.flatMap(({ content, entries = [] }) => [
         content,

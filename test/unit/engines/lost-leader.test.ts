@@ -9,7 +9,11 @@ function replayFresh(id: string, recording: string, alter = (raw: string) => raw
   return findEngineById(id).open((engine) => {
     const members = replayCase(engine, recording, alter).map(({ previous: _previous, memory: _memory, ...one }) => one);
     const lost = members.filter(({ reachability }) => reachability.state !== "reachable");
-    return { engine, snapshot: engine.snapshot(members), lostHosts: new Set(lost.map((one) => one.memberConfig.node)) };
+    return {
+      engine,
+      snapshot: engine.reading.snapshot(members),
+      lostHosts: new Set(lost.map((one) => one.memberConfig.node)),
+    };
   });
 }
 
@@ -21,7 +25,7 @@ it.each([
 ])("%s lists the links from which to test the lost leader's host", (id, recording) => {
   const { engine, snapshot, lostHosts } = replayFresh(id, recording);
   expect(lostHosts.size).toBe(1);
-  expect(new Set(engine.peerLinks(snapshot).map(({ to }) => to))).toEqual(lostHosts);
+  expect(new Set(engine.model.peerLinks(snapshot).map(({ to }) => to))).toEqual(lostHosts);
 });
 
 describe("YARN's takeover", () => {
@@ -33,7 +37,7 @@ describe("YARN's takeover", () => {
   const standby = "y2:resourcemanager";
   function plan(alter: (raw: string) => string, recording = "one-node-silent") {
     const { engine, snapshot } = replayFresh("yarn", recording, alter);
-    const takeOver = engine.recoveries.find(({ action }) => action === "yarn/take-over");
+    const takeOver = engine.recovery.actions.find(({ action }) => action === "yarn/take-over");
     const planned = takeOver.plan(snapshot, standby, {});
     const own = takeOver.targets(snapshot).flatMap(({ blockers }) => blockers);
     return {
@@ -86,14 +90,14 @@ it.each([
   const stopped = snapshot[field].filter(({ memberState }) => memberState.kind === "stopped");
   const lose = (one) => ({ ...one, reachability: { state: "unreachable" }, memberState: { kind: "unseen" } });
   const lost = { ...snapshot, [field]: snapshot[field].map((one) => (stopped.includes(one) ? lose(one) : one)) };
-  expect([stopped.length, engine.peerLinks(snapshot)]).toEqual([2, []]);
-  expect(engine.peerLinks(lost).map(({ to }) => to)).toEqual(stopped.map(({ node }) => node));
+  expect([stopped.length, engine.model.peerLinks(snapshot)]).toEqual([2, []]);
+  expect(engine.model.peerLinks(lost).map(({ to }) => to)).toEqual(stopped.map(({ node }) => node));
 });
 
 it.each([1, 3])("etcd has lost its quorum if all its %d members are stopped", (count) => {
   const { engine, snapshot } = replayFresh("etcd", "quorum-lost");
   const members = snapshot.members.slice(0, count).map((one) => ({ ...one, memberState: { kind: "stopped" } }));
-  const find = (code) => engine.health.find((rule) => rule.code === code).find({ members, listed: null });
+  const find = (code) => engine.health.rules.find((rule) => rule.code === code).find({ members, listed: null });
   expect(find("etcd/NoLeader")).toEqual([]);
   expect(find("etcd/QuorumLost")).toMatchObject([{ facts: { voters: count, needs: (count + 1) / 2 } }]);
 });

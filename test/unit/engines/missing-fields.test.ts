@@ -62,7 +62,7 @@ function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<str
   return engine.open((opened: UntypedValue) => {
     const members: UntypedValue[] = [...replayCase(opened, name)];
     const answers = members.flatMap((member) =>
-      Object.entries<UntypedValue>(opened.probes(member.memberConfig)).flatMap(([probe, definition]) => {
+      Object.entries<UntypedValue>(opened.reading.probes(member.memberConfig)).flatMap(([probe, definition]) => {
         const raw = findResponse(engine.id, name, member.memberConfig.member, probe);
         if (member.readings[probe].kind !== "value" || ["read", "run"].includes(definition.ask.kind) || raw === null)
           return [];

@@ -18,7 +18,7 @@ function planTrials(
   return engine.open((opened) =>
     Object.fromEntries(
       chooseRecoveryDryRunScenarios(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
-        const recovery = opened.recoveries.find((one) => one.action === action);
+        const recovery = opened.recovery.actions.find((one) => one.action === action);
         const results = trials.map(({ target, snapshot }) => {
           const own = recovery?.targets(snapshot).find((one) => one.target === target);
           if (recovery === undefined || own === undefined) return ["not offered"];
@@ -68,7 +68,7 @@ const ofRecording = [
 
 describe.each(engines.map((engine) => ({ id: engine.id, engine })))("preflight of a healthy $id", ({ engine }) => {
   it("declares routine recoveries that exist", () => {
-    const routine = engine.open(({ preflight }) => preflight?.routine ?? []);
+    const routine = engine.open(({ recovery }) => recovery.preflight?.routine ?? []);
     expect(routine).not.toEqual([]);
     expect(routine.filter((action) => !engine.recoveries.includes(action))).toEqual([]);
   });
@@ -82,8 +82,8 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("preflight o
 
   it("plans every start and every failover", () => {
     const trials = planTrials(engine, "healthy");
-    const needed = engine.open(({ recoveries }) =>
-      recoveries.filter(({ action, automatic }) => automatic?.kind === "start" || action.endsWith("/failover")),
+    const needed = engine.open(({ recovery }) =>
+      recovery.actions.filter(({ action, automatic }) => automatic?.kind === "start" || action.endsWith("/failover")),
     );
     expect(needed.map(({ action }) => action).filter((action) => trials[action]?.length === 0)).toEqual([]);
   });

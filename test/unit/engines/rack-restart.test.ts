@@ -9,8 +9,8 @@ const nameAll = (conditions) =>
 /** Lists the preconditions of each stop and the postconditions of each start. */
 function planByRack(anyEngine, target, changeSnapshot) {
   return anyEngine.open((engine) => {
-    const snapshot = changeSnapshot(engine.snapshot(replayCase(engine, "healthy")));
-    const recovery = engine.recoveries.find(({ action }) => action.endsWith("/rolling-restart-by-rack"));
+    const snapshot = changeSnapshot(engine.reading.snapshot(replayCase(engine, "healthy")));
+    const recovery = engine.recovery.actions.find(({ action }) => action.endsWith("/rolling-restart-by-rack"));
     expect(recovery.blockers(snapshot)).toEqual([]);
     const { steps, blockers, goal } = recovery.plan(snapshot, target);
     const turns = steps

@@ -25,8 +25,8 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
 
     it.each(names)("%s: no step's postconditions are already satisfied by its preconditions", (name) => {
       const evaluatedBefore = engine.open((opened) => {
-        const snapshot = opened.snapshot(replayCase(opened, name));
-        return opened.recoveries.flatMap((recovery) =>
+        const snapshot = opened.reading.snapshot(replayCase(opened, name));
+        return opened.recovery.actions.flatMap((recovery) =>
           recovery.blockers(snapshot).length > 0
             ? []
             : recovery
@@ -53,7 +53,7 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
       for (const name of names) {
         for (const { member, probes } of readCase(id, name).members) {
           engine.open((opened) => {
-            for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member)))) {
+            for (const [probe, { parse }] of Object.entries(opened.reading.probes(buildMemberConfig(opened, member)))) {
               const taken = probes[getStoredProbeName(probe)];
               if (taken === undefined || taken.reason !== undefined) continue;
               const raw = readResponse(id, name, member.member, probe);

@@ -32,7 +32,7 @@ function assessWith(engine, member: string, samples: Record<string, readonly [Sa
             const [raw, agoMs] = sample;
             const taken = { ...evidence, id: `${member}/${name}`, takenAt: evidence.takenAt - agoMs };
             const timeout = { kind: "failed", reason: createMessage("wire/silent"), evidence: taken };
-            const probe = opened.probes(one.memberConfig)[name];
+            const probe = opened.reading.probes(one.memberConfig)[name];
             return [name, raw === null ? timeout : parseProbeResponse(probe, raw, () => taken)];
           }),
         );

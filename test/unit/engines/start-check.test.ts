@@ -58,9 +58,9 @@ describe.skipIf(process.platform !== "linux")("the check on the host", () => {
 
 it.each(["postgresql", "mysql", "redis-replication"])("%s: the check is valid shell code without a secret", (id) => {
   const engine = openEngine(id);
-  const { steps } = engine.recoveries
+  const { steps } = engine.recovery.actions
     .find(({ traits = [] }) => traits.includes("start-check"))
-    .plan(engine.snapshot(replayCase(engine, "healthy")), "all");
+    .plan(engine.reading.snapshot(replayCase(engine, "healthy")), "all");
   expect(steps).toHaveLength(3);
   const { command, prerequisites } = steps[0].effect;
   for (const script of [command.stdin, command.argv[2], prerequisites[0].command.argv[2]]) {
@@ -97,8 +97,8 @@ it("asks for the check only when a failover goes from not on to on", () => {
 
 it("Evenkeel's own start of a primary passes silent peers only where the check is installed", () => {
   const engine = openEngine("mysql");
-  const snapshot = engine.snapshot(replayCase(engine, "leader-killed"));
-  const recovery = engine.recoveries.find((one) => one.action === "mysql/start-primary");
+  const snapshot = engine.reading.snapshot(replayCase(engine, "leader-killed"));
+  const recovery = engine.recovery.actions.find((one) => one.action === "mysql/start-primary");
   const [{ target }] = recovery.targets(snapshot);
   const plan = (state: string) =>
     recovery.plan(snapshot, target, {}, (_node, { ask }) =>

@@ -108,8 +108,8 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
   });
 
   it("has an explanation for every critical log line", () => {
-    const codes = engine.open(({ logs }) =>
-      logs!.patterns.flatMap(({ code, level }) => (level === "critical" ? [code] : [])),
+    const codes = engine.open(({ health }) =>
+      health.logs!.patterns.flatMap(({ code, level }) => (level === "critical" ? [code] : [])),
     );
     expect(codes.filter((code) => catalogues.en[code] === undefined)).toEqual([]);
   });
@@ -131,8 +131,14 @@ describe("the lines that say why a server exited", () => {
   const zone = [{ fromMs: 0, offsetMs: 0, name: "UTC" }];
   const select = (...lines: string[]) =>
     selectExitCauseLines(
-      kafka.open(({ logs }) =>
-        parseLogLines(lines.join("\n"), logs!, { member: "k1", node: "k1", kind: "file", clockOffsetMs: 0, zone }),
+      kafka.open(({ health }) =>
+        parseLogLines(lines.join("\n"), health.logs!, {
+          member: "k1",
+          node: "k1",
+          kind: "file",
+          clockOffsetMs: 0,
+          zone,
+        }),
       ),
     ).map(({ text }) => text);
   const yesterday = "[2026-12-16 09:00:00,000] ERROR java.io.IOException: No space left on device";

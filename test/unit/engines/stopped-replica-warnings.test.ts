@@ -31,7 +31,7 @@ const summarize = ({ warnings, effects }: PlannedSteps): unknown => [
 
 describe("a failover plan warns that a stopped replica may have acknowledged writes that the new primary lacks", () => {
   it("for a PostgreSQL standby that crashed with its primary", () => {
-    const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+    const parts = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
     const recorded = (name: string): readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[] =>
       replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
@@ -46,7 +46,11 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
   });
 
   it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
-    const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+    const parts = {
+      id: "redis-cluster",
+      settings: redisClusterSettings,
+      reading: { probes: createRedisClusterProbes },
+    };
     const killed: readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "master-killed",
@@ -75,7 +79,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
   });
 
   it("for a replica that no sentinel can promote", () => {
-    const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+    const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
     const killed: readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
       "no-quorum-master-killed",

@@ -71,8 +71,8 @@ describe.each(engines.map(({ id }) => id))("the traits of %s", (id) => {
   const listCodes = (trait) => Object.keys(engine.traits).filter((code) => engine.traits[code].includes(trait));
 
   it("make a leader change of whatever promotes or replaces its target", () => {
-    const snapshots = listCaseNames(id).map((name) => engine.snapshot(replayCase(engine, name)));
-    for (const recovery of engine.recoveries) {
+    const snapshots = listCaseNames(id).map((name) => engine.reading.snapshot(replayCase(engine, name)));
+    for (const recovery of engine.recovery.actions) {
       const targets = snapshots.flatMap((snapshot) => recovery.targets(snapshot));
       const changesLeader = targets.some((one) => (one.promotes ?? one.replacesByElection) !== undefined);
       const declared = { action: recovery.action, traits: recovery.traits ?? [] };
@@ -82,7 +82,7 @@ describe.each(engines.map(({ id }) => id))("the traits of %s", (id) => {
   });
 
   it("name only findings that it raises, including some that a run causes", () => {
-    const raised = engine.health.map(({ code }) => code);
+    const raised = engine.health.rules.map(({ code }) => code);
     expect([...listCodes("split-brain"), ...listCodes("run-effect")].filter((code) => !raised.includes(code))).toEqual(
       [],
     );

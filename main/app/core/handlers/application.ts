@@ -51,14 +51,14 @@ export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHan
 
 export function describeEngine(engine: AnyEngine): EngineDescription {
   const unmonitoredFindings = engine.open(({ health }) =>
-    health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code),
+    health.rules.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code),
   );
   const lacks = engine.open((opened) => [
-    ...(opened.comparison?.().planData === undefined ? (["verification"] as const) : []),
+    ...(opened.verify?.planData === undefined ? (["verification"] as const) : []),
     ...(opened.backups === undefined ? (["backups"] as const) : []),
   ]);
   return {
-    hasShapes: engine.open(({ hasShapes }) => hasShapes === true),
+    hasShapes: engine.open(({ reading }) => reading.hasShapes === true),
     engine: engine.id,
     findings: [...engine.findings],
     recoveries: [...engine.recoveries],

@@ -84,7 +84,7 @@ export function createInventoryHandlers(
       const logins = getSavedLogins(deps.inventory.read());
       const nodes = cluster.nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login }));
       const added: Cluster = { clusterId: randomUUID(), name, engine, nodes, members, addedAt: deps.clock.nowMs() };
-      if (deps.getEngineForCluster(added).open(({ hasShapes }) => hasShapes)) added.readsShapes = true;
+      if (deps.getEngineForCluster(added).open(({ reading }) => reading.hasShapes)) added.readsShapes = true;
       await deps.inventory.update((now) => {
         if (now.some((one) => one.name === name))
           throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));

@@ -45,7 +45,7 @@ async function composeOffsetReset(
     action,
     traits: ["acts-on-row"],
     baseEffect: "change",
-    plan: ({ consumers }, snapshot, lookUp) =>
-      consumers?.planReset(snapshot, group, moves, lookUp) ?? mergePartialRecoveryPlans(),
+    plan: ({ activity }, snapshot, lookUp) =>
+      activity?.consumers?.planReset(snapshot, group, moves, lookUp) ?? mergePartialRecoveryPlans(),
   };
 }

@@ -1,4 +1,4 @@
-import type { EngineMemory } from "../../api/engine";
+import type { EngineMemory } from "../../api/parts/reading";
 import { doesErrorProvePortOpen } from "../../shared/process/member-process";
 import {
   countMissingTransactions,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { EngineMemory } from "../../api/engine";
+import type { EngineMemory } from "../../api/parts/reading";
 import type { SemiSyncSourceSettings } from "../reading/server-state";
 import type { Gtids } from "../model/gtid";
 import { type LastLeader, recallIfLedLast } from "../../shared/safety/last-leader";

@@ -78,21 +78,30 @@ export function withAddressCheck<F extends SettingFields, P extends Probes, S ex
 ): EngineDefinition<F, P, SnapshotWithAddressCheck<S>> {
   return {
     ...engine,
-    probes: (memberConfig) => ({
-      ...engine.probes(memberConfig),
-      ...adapter.createProbes?.(memberConfig),
-      ...createAddressProbes(adapter, memberConfig),
-    }),
-    snapshot: (members) => ({
-      ...engine.snapshot(members),
-      unreachableAddresses: members.flatMap((member) => detectUnreachableAddresses(adapter, member)),
-      testedPorts: members.flatMap((member) => listTestedPorts(adapter, member)),
-    }),
-    listEndpoints: (snapshot) => [...snapshot.testedPorts, ...(engine.listEndpoints?.(snapshot) ?? [])],
-    findings: appendFindings<SnapshotWithAddressCheck<S>>(
-      engine.findings,
-      prefixFindings(adapter.engine, addressCheckFindings),
-    ),
+    reading: {
+      ...engine.reading,
+      probes: (memberConfig) => ({
+        ...engine.reading.probes(memberConfig),
+        ...adapter.createProbes?.(memberConfig),
+        ...createAddressProbes(adapter, memberConfig),
+      }),
+      snapshot: (members) => ({
+        ...engine.reading.snapshot(members),
+        unreachableAddresses: members.flatMap((member) => detectUnreachableAddresses(adapter, member)),
+        testedPorts: members.flatMap((member) => listTestedPorts(adapter, member)),
+      }),
+    },
+    health: {
+      ...engine.health,
+      findings: appendFindings<SnapshotWithAddressCheck<S>>(
+        engine.health.findings,
+        prefixFindings(adapter.engine, addressCheckFindings),
+      ),
+    },
+    clients: {
+      ...engine.clients,
+      listEndpoints: (snapshot) => [...snapshot.testedPorts, ...(engine.clients?.listEndpoints?.(snapshot) ?? [])],
+    },
   };
 }
 

@@ -1,4 +1,4 @@
-import type { ClientPath } from "../../api/engine";
+import type { ClientPath } from "../../api/parts/clients";
 import { checkClientsReachLeader, explainUntestedClientAddress } from "./client-address";
 import { listRouters } from "./promotion";
 import { findSoleLeaderForRouting, type ClientRoutingEngineId, type MemberClientRoutingStatus } from "./routing";

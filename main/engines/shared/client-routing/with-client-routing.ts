@@ -116,37 +116,52 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
   return {
     ...engine,
     settings: { ...engine.settings, ...clientAddressSettings, ...adapter.settings },
-    probes: (memberConfig) => ({ ...engine.probes(memberConfig), ...createProbes(adapter, memberConfig) }),
-    snapshot: (members) => {
-      const snapshot = engine.snapshot(members);
-      const clientRouting = members
-        .flatMap((member) => describeMember(adapter, member) ?? [])
-        .map((one) =>
-          isLeader === undefined || one.server === null
-            ? one
-            : { ...one, server: { ...one.server, isLeader: isLeader(snapshot, one.member) } },
-        );
-      return { ...snapshot, clientRouting };
+    reading: {
+      ...engine.reading,
+      probes: (memberConfig) => ({ ...engine.reading.probes(memberConfig), ...createProbes(adapter, memberConfig) }),
+      snapshot: (members) => {
+        const snapshot = engine.reading.snapshot(members);
+        const clientRouting = members
+          .flatMap((member) => describeMember(adapter, member) ?? [])
+          .map((one) =>
+            isLeader === undefined || one.server === null
+              ? one
+              : { ...one, server: { ...one.server, isLeader: isLeader(snapshot, one.member) } },
+          );
+        return { ...snapshot, clientRouting };
+      },
     },
-    locateServer: (memberConfig) => adapter.locateServer(memberConfig),
-    listEndpoints: (snapshot) => [
-      ...listServerEndpoints(adapter, snapshot.clientRouting),
-      ...(engine.listEndpoints?.(snapshot) ?? []),
-    ],
-    ...(adapter.buildQueryCall && {
-      buildClientQuery: ({ clientRouting }: SnapshotWithClientRouting<S>, query: ClientQuery) =>
-        buildClientQuery(adapter, clientRouting, query),
-    }),
-    findings: appendFindings<SnapshotWithClientRouting<S>>(engine.findings, prefixFindings(id, clientAddressFindings)),
-    recoveries: engine.recoveries.map(extend),
-    describeClients: ({ clientRouting }) =>
-      describeClientPath(id, clientRouting, Object.values(adapter.leaderChanges).includes("election")),
-    evaluateCondition: (snapshot, condition, lookUp) => {
-      if (condition.code === prefixMessageCodeWithEngine(id, "holds.clients-reach-leader"))
-        return checkClientsReachLeader(id, snapshot.clientRouting);
-      if (condition.code === prefixMessageCodeWithEngine(id, "holds.leads-alone"))
-        return checkIsOnlyLeader(id, snapshot.clientRouting, String(condition.facts["member"]));
-      return engine.evaluateCondition(snapshot, condition, lookUp);
+    health: {
+      ...engine.health,
+      findings: appendFindings<SnapshotWithClientRouting<S>>(
+        engine.health.findings,
+        prefixFindings(id, clientAddressFindings),
+      ),
+    },
+    recovery: {
+      ...engine.recovery,
+      actions: engine.recovery.actions.map(extend),
+      evaluateCondition: (snapshot, condition, lookUp) => {
+        if (condition.code === prefixMessageCodeWithEngine(id, "holds.clients-reach-leader"))
+          return checkClientsReachLeader(id, snapshot.clientRouting);
+        if (condition.code === prefixMessageCodeWithEngine(id, "holds.leads-alone"))
+          return checkIsOnlyLeader(id, snapshot.clientRouting, String(condition.facts["member"]));
+        return engine.recovery.evaluateCondition(snapshot, condition, lookUp);
+      },
+    },
+    clients: {
+      ...engine.clients,
+      listEndpoints: (snapshot) => [
+        ...listServerEndpoints(adapter, snapshot.clientRouting),
+        ...(engine.clients?.listEndpoints?.(snapshot) ?? []),
+      ],
+      locateServer: (memberConfig) => adapter.locateServer(memberConfig),
+      describePath: ({ clientRouting }) =>
+        describeClientPath(id, clientRouting, Object.values(adapter.leaderChanges).includes("election")),
+      ...(adapter.buildQueryCall && {
+        buildQuery: ({ clientRouting }: SnapshotWithClientRouting<S>, query: ClientQuery) =>
+          buildClientQuery(adapter, clientRouting, query),
+      }),
     },
   };
 }

@@ -1,6 +1,6 @@
 // The one record of who led last, for engines whose servers do not keep one. It is stored in the engine's memory.
 import { z } from "zod";
-import type { EngineMemory } from "../../api/engine";
+import type { EngineMemory } from "../../api/parts/reading";
 
 const lastLeaderSchema = z.object({
   member: z.string(),

@@ -13,7 +13,7 @@ export function listNeededLinks<F extends SettingFields, P extends Probes, S>(
 ): readonly Link[] {
   const listOn = (node: string): readonly string[] =>
     members.filter((one) => one.node === node).map(({ member }) => member);
-  const toLeaders = (engine.peerLinks?.(snapshot) ?? []).flatMap(
+  const toLeaders = (engine.model.peerLinks?.(snapshot) ?? []).flatMap(
     ({ from, to, target: { host, port }, protocol, isWorking }): Link[] => {
       if (isWorking) return [];
       // A link joins two hosts. It is known to be a member's only if that is alone on its host.
@@ -22,7 +22,7 @@ export function listNeededLinks<F extends SettingFields, P extends Probes, S>(
       return [{ from: source, to: peer, host, port }];
     },
   );
-  const toPorts = (engine.listEndpoints?.(snapshot) ?? []).flatMap(
+  const toPorts = (engine.clients?.listEndpoints?.(snapshot) ?? []).flatMap(
     ({ member, node, host, port, setting, isForMembers }): Link[] => {
       const from = members.find((one) => one.node !== node)?.member;
       return from === undefined || !isForMembers

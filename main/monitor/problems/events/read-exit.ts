@@ -34,7 +34,7 @@ export async function readExitEvidence(
   const { cluster, member, assessment, pid } = server;
   const engine = deps.getEngineForCluster(cluster);
   const { logs, control } = engine.open((opened) => ({
-    logs: opened.logs && { crashes: opened.logs.crashes, marks: opened.logs.marks },
+    logs: opened.health.logs && { crashes: opened.health.logs.crashes, marks: opened.health.logs.marks },
     control: String(buildMemberConfig(opened, member).settings["control"] ?? ""),
   }));
   const journal = listServiceLogSources(control).find(({ kind }) => kind === "journal");
@@ -69,8 +69,14 @@ function readLog(
     readProcessExit,
   };
   return deps.getEngineForCluster(cluster).open((engine) => {
-    const logs = source === null ? engine.logs : engine.logs && { ...engine.logs, sources: () => [source] };
+    const logs =
+      source === null ? engine.health.logs : engine.health.logs && { ...engine.health.logs, sources: () => [source] };
     const request = { mostLines: source === null ? lineCounts.log : lineCounts.journal, withExit: source === null };
-    return readLogs(reader, { open: (use) => use({ ...engine, logs }) }, [member], request);
+    return readLogs(
+      reader,
+      { open: (use) => use({ ...engine, health: { ...engine.health, logs } }) },
+      [member],
+      request,
+    );
   });
 }

@@ -60,10 +60,10 @@ async function readRunningBackup(deps: SearchDeps, cluster: Cluster, member: str
     return work.reading;
   };
   const readings = await deps.getEngineForCluster(cluster).open((engine) => {
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     return resolveLookups(
       read,
-      (lookUp) => engine.safety?.readWorkInFlight(snapshot, { member, kind: "stop" }, lookUp) ?? [],
+      (lookUp) => engine.recovery.safety?.readWorkInFlight(snapshot, { member, kind: "stop" }, lookUp) ?? [],
     );
   });
   const work = readings.flatMap((one) => (one?.kind === "value" ? one.value : []));

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { hasChangedLeader, hasVerifiedClients } from "../../../../contract/logic/statements/client-redirect";
 import type { Cluster } from "../../../../contract/model/inventory";
-import type { ClientPath } from "../../../engines/api/engine";
+import type { ClientPath } from "../../../engines/api/parts/clients";
 import type { ReadinessFacts } from "../facts";
 import {
   createFix,

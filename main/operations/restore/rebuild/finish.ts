@@ -44,7 +44,7 @@ export function composeFinish(first: RunRecord): ComposedRecovery {
         version: findInstalledVersion(first) ?? "",
       };
       const planned = rebuild.planLeader(snapshot, order);
-      const holds = (condition: Condition): boolean => engine.evaluateCondition(snapshot, condition) === null;
+      const holds = (condition: Condition): boolean => engine.recovery.evaluateCondition(snapshot, condition) === null;
       return mergePartialRecoveryPlans(
         { blockers: rebuild.listBlockers(snapshot), assumptions: leader.isDown ? [leader.conditions.filled] : [] },
         planForGoneMembers(gone, rebuild.fenceAction),

@@ -16,8 +16,8 @@ export const canaryInstallation: ComposedRecovery = {
   traits: ["installs-canary"],
   baseEffect: "change",
   plan: (engine, snapshot, lookUp = () => null) => {
-    if (engine.canary === undefined) return withoutCanary;
-    const planned = engine.canary.planInstallation(snapshot, lookUp);
+    if (engine.clients?.canary === undefined) return withoutCanary;
+    const planned = engine.clients.canary.planInstallation(snapshot, lookUp);
     const obstacle = (planned.blockers ?? []).length === 0 ? findClosedWay(engine, snapshot, lookUp) : null;
     return mergePartialRecoveryPlans(planned, { blockers: obstacle === null ? [] : [obstacle] });
   },
@@ -27,8 +27,10 @@ export const canaryRemoval: ComposedRecovery = {
   action: "access/remove-canary",
   traits: ["removes-canary"],
   baseEffect: "change",
-  plan: ({ canary }, snapshot, lookUp = () => null) =>
-    canary === undefined ? withoutCanary : mergePartialRecoveryPlans(canary.planRemoval(snapshot, lookUp)),
+  plan: ({ clients }, snapshot, lookUp = () => null) =>
+    clients?.canary === undefined
+      ? withoutCanary
+      : mergePartialRecoveryPlans(clients.canary.planRemoval(snapshot, lookUp)),
 };
 
 /** A port may be closed to the members on purpose, and the canary could then never write. */
@@ -37,14 +39,14 @@ function findClosedWay<F extends SettingFields, P extends Probes, S>(
   snapshot: S,
   lookUp: PlanLookup,
 ): Message | null {
-  const route = engine.canary?.createRouter()(snapshot);
+  const route = engine.clients?.canary?.createRouter()(snapshot);
   const lane = route?.kind === "open" ? route.lanes[0] : undefined;
   const server = lane?.clientAddress ?? lane?.writers[0];
   const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(server?.address ?? "") ?? [];
   if (server === undefined || host === undefined) return null;
-  const nodes = [...new Set(engine.members(snapshot).map(({ node }) => node))];
+  const nodes = [...new Set(engine.views.members(snapshot).map(({ node }) => node))];
   const testers = nodes.length === 1 ? nodes : listOtherHosts(server.node, { nodes }).slice(0, 2);
-  const probe = createConnectionProbe({ host, port: Number(port) }, engine.greeting);
+  const probe = createConnectionProbe({ host, port: Number(port) }, engine.clients?.greeting);
   const isClosedTo = (tester: string): boolean => {
     const tried = lookUp(tester, probe);
     return tried?.kind === "value" && cannotConnect(tried.value);

@@ -8,7 +8,7 @@ import { findClientAddressFault } from "../../../engines/shared/client-routing/c
 import { listCriticalProblems } from "../../runner/execute/success-verdict";
 import type { ServiceSample } from "./measure";
 
-type SampledEngine<S> = Pick<Engine<never, never, S>, "id" | "health" | "consequences" | "traits" | "members">;
+type SampledEngine<S> = Pick<Engine<never, never, S>, "id" | "traits" | "views" | "health">;
 
 /** A critical finding counts only if it declares that clients are refused. Sentinels that disagree, for example, do not. */
 export function judgeClients<S>(
@@ -16,15 +16,15 @@ export function judgeClients<S>(
   snapshot: S,
   group: readonly string[],
 ): ServiceSample["clients"] {
-  const refusals = listCriticalProblems(engine.health, snapshot).filter(({ code }) => {
-    const consequences = lookUpConsequences(engine.consequences, { code, level: "critical" });
+  const refusals = listCriticalProblems(engine.health.rules, snapshot).filter(({ code }) => {
+    const consequences = lookUpConsequences(engine.health.consequences, { code, level: "critical" });
     return leadsTo({ consequences }, "clients-refused now", "some-clients-refused now");
   });
   if (refusals.some(({ unconfirmedReason }) => unconfirmedReason === undefined)) return "refused";
-  const delays = engine.health.filter(({ code }) => engine.traits[code]?.includes("delays-writes"));
+  const delays = engine.health.rules.filter(({ code }) => engine.traits[code]?.includes("delays-writes"));
   if (delays.some((rule) => rule.find(snapshot).length > 0)) return "refused";
 
-  const members = engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
+  const members = engine.views.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
   if (members.some((one) => one.isAwaited === true && hasRoleTrait(one, "stopped"))) return "refused";
   const candidates = members.filter(({ member }) => group.includes(member));
   if (group.length > 0 && !candidates.some((one) => hasRoleTrait(one, "leads")))

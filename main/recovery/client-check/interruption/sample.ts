@@ -32,7 +32,7 @@ export function createServiceSampler(
       const seen = await pollClusterMembers(deps, engine, cluster.members, previous as never, "cycle", changedAt);
       const endedAt = deps.clock.nowMs();
       previous = seen as never;
-      const snapshot = engine.snapshot(seen.members);
+      const snapshot = engine.reading.snapshot(seen.members);
       const observation = createSnapshotConditionChecker(engine, snapshot);
       const leaders = observation.listLeaders().filter((member) => group.includes(member));
       const leader = leaders.length === 1 ? (leaders[0] ?? null) : null;

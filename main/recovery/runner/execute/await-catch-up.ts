@@ -25,7 +25,9 @@ export async function awaitCatchUp(
   { cluster, isUndo }: RunExecutionContext,
   index: number,
 ): Promise<Message | null> {
-  const hasPositions = deps.getEngineForCluster(cluster).open((engine) => engine.listReplicaPositions !== undefined);
+  const hasPositions = deps
+    .getEngineForCluster(cluster)
+    .open((engine) => engine.model.listReplicaPositions !== undefined);
   if (isUndo || !hasPositions || !isBetweenTurns(live.run(), index)) return null;
   // A new setting is part of the goal, but holds only after the last turn.
   const healthy = live.run().goal.filter((one) => !isSettingCondition(one));

@@ -83,7 +83,7 @@ export function observeSnapshot<F extends SettingFields, P extends Probes, S>(
   conditions: readonly Condition[],
 ): Promise<SnapshotConditionChecker> {
   return planWithLookups(performer, (lookUp) => {
-    for (const condition of conditions) engine.evaluateCondition(snapshot, condition, lookUp);
+    for (const condition of conditions) engine.recovery.evaluateCondition(snapshot, condition, lookUp);
     return createSnapshotConditionChecker(engine, snapshot, lookUp);
   });
 }
@@ -104,20 +104,20 @@ export function createSnapshotConditionChecker<F extends SettingFields, P extend
   snapshot: S,
   lookUp?: PlanLookup,
 ): SnapshotConditionChecker {
-  const listMembers = () => engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
+  const listMembers = () => engine.views.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
   return {
     missing: (conditions) =>
       conditions
-        .map((condition) => engine.evaluateCondition(snapshot, condition, lookUp))
+        .map((condition) => engine.recovery.evaluateCondition(snapshot, condition, lookUp))
         .find((reason) => reason !== null) ?? null,
-    describeSuccess: () => describeSuccessfulRun(engine.health, snapshot),
+    describeSuccess: () => describeSuccessfulRun(engine.health.rules, snapshot),
     listLeaders: () => listMembers().flatMap((one) => (hasRoleTrait(one, "leads") ? one.member : [])),
     listElections: () =>
-      (engine.safety?.listTakeoverGroups(snapshot) ?? [])
+      (engine.recovery.safety?.listTakeoverGroups(snapshot) ?? [])
         .filter(({ leader }) => leader === null)
         .map(({ candidates }) => candidates.map(({ member }) => member)),
-    listLinks: () => engine.peerLinks?.(snapshot) ?? [],
-    listReplicaPositions: () => engine.listReplicaPositions?.(snapshot) ?? [],
+    listLinks: () => engine.model.peerLinks?.(snapshot) ?? [],
+    listReplicaPositions: () => engine.model.listReplicaPositions?.(snapshot) ?? [],
     listProcesses: () =>
       listMembers().map((one) => ({
         member: one.member,

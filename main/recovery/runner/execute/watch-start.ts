@@ -39,7 +39,7 @@ export function createStartFailureCheck(
     if (read === null || !isConfirmed) return null;
     const first = redact(read).trim();
     const output = commandOutput.includes(first) ? commandOutput : `${commandOutput}${first}\n`;
-    const marks = getEngineForCluster(cluster).open(({ logs }) => logs?.marks ?? []);
+    const marks = getEngineForCluster(cluster).open(({ health }) => health.logs?.marks ?? []);
     const outputSummary = summarizeStartFailure(first === "" ? commandOutput : first, marks);
     return {
       reason: createMessage(outputSummary === "" ? "control/exited-silently" : "control/exited", {

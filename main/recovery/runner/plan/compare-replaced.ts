@@ -42,10 +42,10 @@ export async function compareBeforeReturn(
 ): Promise<LossComparison | null> {
   if (findReplacingRun(runs, target) === null) return null;
   return deps.getEngineForCluster(cluster).open(async (engine) => {
-    const recovery = engine.recoveries.find((one) => one.action === action);
-    if (recovery === undefined || engine.safety?.describeStrandedWrites === undefined) return null;
+    const recovery = engine.recovery.actions.find((one) => one.action === action);
+    if (recovery === undefined || engine.recovery.safety?.describeStrandedWrites === undefined) return null;
     if (!hasRecoveryTrait({ action, traits: recovery.traits ?? [] }, "rejoin", "rewind", "rebuild")) return null;
     const observed = await deps.observer.observe(engine, cluster);
-    return (await compareReplacedLeader(deps.performer, engine.safety, observed, target))?.comparison ?? null;
+    return (await compareReplacedLeader(deps.performer, engine.recovery.safety, observed, target))?.comparison ?? null;
   });
 }

@@ -36,5 +36,5 @@ export function bindToEngine<F extends SettingFields, P extends Probes, S>(
     targets: () => [{ target, blockers: [] }],
     plan: (snapshot, _target, _options, lookUp) => composed.plan(engine, snapshot, lookUp),
   };
-  return engine.safety === undefined ? recovery : enforceSafetyRules(engine.safety, recovery);
+  return engine.recovery.safety === undefined ? recovery : enforceSafetyRules(engine.recovery.safety, recovery);
 }

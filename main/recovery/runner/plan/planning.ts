@@ -162,7 +162,7 @@ export function draftRecoveryPlan(
   return deps.getEngineForCluster(cluster).open(async (engine): Promise<PlanDraftResult> => {
     const recovery = composed
       ? bindToEngine(composed, engine, target)
-      : engine.recoveries.find((one) => one.action === action);
+      : engine.recovery.actions.find((one) => one.action === action);
     if (recovery === undefined) return { objections: [createMessage("recovery/action-unknown", { action })] };
     const invalid = listRecoveryOptionErrors(recovery.options ?? [], options, recovery.textOptions);
     if (invalid.length > 0) return { objections: invalid };
@@ -187,7 +187,7 @@ export function draftRecoveryPlan(
       addFenceWarning(
         await planWithLookups(deps.performer, (lookUp) => recovery.plan(snapshot, target, chosen, lookUp)),
         recovery,
-        engine.recoveries,
+        engine.recovery.actions,
         runs,
         target,
       );
@@ -205,7 +205,10 @@ export function draftRecoveryPlan(
     const unmetAssumption = await findUnmet(assumptions);
     if (unmetAssumption !== null) return { objections: [unmetAssumption] };
     const offClaim = describeOffClaim({ action, traits: [...(recovery.traits ?? [])] }, plannedSteps);
-    const signs = await deps.listSignsOfLife?.(cluster, { ...offClaim, links: engine.peerLinks?.(snapshot) ?? [] });
+    const signs = await deps.listSignsOfLife?.(cluster, {
+      ...offClaim,
+      links: engine.model.peerLinks?.(snapshot) ?? [],
+    });
     if (signs !== undefined && signs.length > 0) return { objections: signs };
     // A repeated recovery is a sign of trouble, whereas a task is made to be repeated.
     const isTask = recovery.traits?.includes("task") === true;
@@ -218,7 +221,7 @@ export function draftRecoveryPlan(
     const traits = [...(recovery.traits ?? []), ...(plannedSteps.traits ?? [])];
     // The servers show what is left of a change of a setting, so it is planned again and not resumed.
     const isResumable = !traits.includes("changes-setting") && steps.some((one) => one.rollingMember !== undefined);
-    const listImpacts = () => engine.failureImpact(snapshot, new Set());
+    const listImpacts = () => engine.model.failureImpact(snapshot, new Set());
     const isOutage = interruptsService(recovery, steps, listImpacts);
     const dependents = deps.listDependentWarnings && isOutage ? await deps.listDependentWarnings(cluster) : [];
     return buildPlanDraft(deps, cluster, steps, recovery.verifyWithinMs, {

@@ -21,7 +21,8 @@ export function composeSessionRecovery(
   return {
     action,
     baseEffect: "interruption",
-    plan: ({ sessions }, snapshot, lookUp) => {
+    plan: ({ activity }, snapshot, lookUp) => {
+      const sessions = activity?.sessions;
       if (sessions === undefined)
         return mergePartialRecoveryPlans({ blockers: [createMessage("sessions/unsupported")] });
       if (member === undefined || identity === undefined)

@@ -27,12 +27,12 @@ export function composeSettingAction(
     traits: ["changes-setting"],
     baseEffect: "change",
     plan: (engine, snapshot, lookUp = () => null) => {
-      const { editor, settings: rules, topics } = engine.comparison?.() ?? {};
+      const { editor, settings: rules, topics } = engine.verify ?? {};
       if (editor === undefined || rules === undefined) return refuse(createMessage("setting/refused.engine"));
       if (options["topic"] && topics === undefined) return refuse(createMessage("setting/no-topics"));
       // A manager writes the servers' files, and leaves a topic alone.
       if (managed !== null && !options["topic"] && action !== settingActions.undo) return refuse(managed);
-      return planner({ editor, rules, recoveries: engine.recoveries, snapshot, lookUp });
+      return planner({ editor, rules, recoveries: engine.recovery.actions, snapshot, lookUp });
     },
   };
 }

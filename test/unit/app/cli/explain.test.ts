@@ -43,8 +43,8 @@ describe("the reference of findings", () => {
     const undeclared = allEngines.flatMap((engine) =>
       engine.open((opened) =>
         listCaseNames(engine.id).flatMap((name) => {
-          const snapshot = opened.snapshot(replayCase(opened, name));
-          return opened.health.flatMap((rule) =>
+          const snapshot = opened.reading.snapshot(replayCase(opened, name));
+          return opened.health.rules.flatMap((rule) =>
             rule
               .find(snapshot)
               .flatMap(({ measured = {} }) => Object.keys(measured))

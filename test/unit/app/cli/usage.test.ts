@@ -338,7 +338,7 @@ describe("the shortcut commands", () => {
     ["kafka", undefined, "demote-broker"],
     ["cassandra", undefined, undefined],
   ])("of %s are %s and %s", (id, ...expected) => {
-    const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
+    const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recovery.actions) as never;
     const names = (["failover", "switchover"] as const).map(
       (one) => findFailoverOrSwitchover(offers, one)?.action.split("/")[1],
     );

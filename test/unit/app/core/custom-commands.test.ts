@@ -161,7 +161,7 @@ describe("a custom command", () => {
   it("is declared for every engine, and filtered in every reply and event that can hold one", () => {
     const fields = engines.flatMap((engine) => [
       ...Object.keys(engine.settings),
-      ...engine.open(({ recoveries }) => recoveries.flatMap(({ textOptions = [] }) => textOptions)),
+      ...engine.open(({ recovery }) => recovery.actions.flatMap(({ textOptions = [] }) => textOptions)),
     ]);
     expect(new Set(fields.filter((name) => name.endsWith("Command")))).toEqual(customCommandFields);
     const holdsStep = (schema) =>

@@ -31,8 +31,8 @@ it("lists, applies and revokes a dismissal in a member's settings", async () => 
   const { ask } = await fixture.openCore();
   const countFailedJobs = (acceptances) =>
     addClosedEvents(findEngine(cluster), () => acceptances).open((engine) => {
-      const snapshot = engine.snapshot(replayCase(engine, "job-failed"));
-      return engine.health.find(({ code }) => code === "flink/JobFailed").find(snapshot).length;
+      const snapshot = engine.reading.snapshot(replayCase(engine, "job-failed"));
+      return engine.health.rules.find(({ code }) => code === "flink/JobFailed").find(snapshot).length;
     });
   const listed = await ask("acceptances:list", { clusterId });
   expect(listed).toMatchObject([{ code: members[0].settings.dismissedJobs }]);

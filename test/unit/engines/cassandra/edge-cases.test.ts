@@ -18,7 +18,7 @@ import { replayCase, type ResponseModifier } from "../../../../tools/record/case
 
 type Members = readonly MemberProbeResults<typeof cassandraSettings, CassandraProbes>[];
 
-const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
+const parts = { id: "cassandra", settings: cassandraSettings, reading: { probes: createCassandraProbes } };
 
 const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
 

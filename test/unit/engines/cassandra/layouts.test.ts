@@ -18,11 +18,11 @@ import { ParseError } from "../../../../main/remote/probe/probe";
 import { assessAltered, listOfferedActions } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
-  typeof cassandraSettings,
-  CassandraProbes,
-  unknown
->;
+const engine = {
+  id: "cassandra",
+  settings: cassandraSettings,
+  reading: { probes: createCassandraProbes },
+} as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
 const snapshotOf = (name: string, alter?: ResponseModifier): CassandraSnapshot =>
   buildCassandraSnapshot(replayCase(engine, name, alter));
 const codes = (reported: readonly { readonly code: string }[]): readonly string[] => reported.map(({ code }) => code);

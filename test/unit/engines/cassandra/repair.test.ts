@@ -16,11 +16,11 @@ import { createConditionEvaluator } from "../../../../main/engines/api/recovery"
 import type { Engine } from "../../../../main/engines/api/engine";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
-  typeof cassandraSettings,
-  CassandraProbes,
-  unknown
->;
+const engine = {
+  id: "cassandra",
+  settings: cassandraSettings,
+  reading: { probes: createCassandraProbes },
+} as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
 
 /** cs1 has repaired its two subranges, out of six in total. */
 const interrupted = (alter?: ResponseModifier): CassandraSnapshot =>

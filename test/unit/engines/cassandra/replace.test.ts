@@ -36,7 +36,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberProbeResults<typeof cassandraSettings, CassandraProbes>;
 
-const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
+const parts = { id: "cassandra", settings: cassandraSettings, reading: { probes: createCassandraProbes } };
 /** cs3 is stopped. */
 const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>,

@@ -45,7 +45,7 @@ it.each([
   const { value } = await read({ audit: { mapping: { properties } } });
   const { causes } = await checkUnindexedWrites({
     finding: { facts: { member: "es1", error: "assess/error.unnamed" } },
-    snapshot: elasticsearch.open((engine) => engine.snapshot(replayCase(engine, "healthy"))),
+    snapshot: elasticsearch.open((engine) => engine.reading.snapshot(replayCase(engine, "healthy"))),
     read: () => Promise.resolve({ kind: "value", value }),
   });
   expect(causes.map(({ message }) => message.code)).toEqual([code]);

@@ -182,7 +182,7 @@ it("finds the files of version 8 after its launcher has exited", () => {
 });
 
 describe("the allocator's answer", () => {
-  const snapshot = engine.snapshot(replayCase(engine, "healthy"));
+  const snapshot = engine.reading.snapshot(replayCase(engine, "healthy"));
   const explain = (body: object) =>
     explainUnassignedCopy(
       snapshot,
@@ -226,6 +226,6 @@ it("controls a node of version 8 by its unit, although its launcher is the unit'
 });
 
 it("does not prefer the elected master's settings, because clients work with every node", () => {
-  const sources = searchComparison.listSettingSources(engine.snapshot(replayCase(engine, "healthy")), null);
+  const sources = searchComparison.listSettingSources(engine.reading.snapshot(replayCase(engine, "healthy")), null);
   expect(sources.map(({ isLeader = false }) => isLeader)).toEqual([false, false, false]);
 });

@@ -23,7 +23,7 @@ import { replayCase } from "../../../../tools/record/case";
 type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 type Part = "room" | "hash" | "members";
 
-const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, reading: { probes: createEtcdProbes } };
 /** Loads a recording of real members. Each test describes its own modifications. */
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);

@@ -7,10 +7,10 @@ import { replayCase } from "../../../../tools/record/case";
 
 const engine = etcd.open((opened) => opened);
 
-const healthy = engine.snapshot(replayCase(engine, "healthy"));
+const healthy = engine.reading.snapshot(replayCase(engine, "healthy"));
 const leader = findEtcdLeader(healthy).member;
 /** No follower's peer connections are known, so none is known to be able to win an election. */
-const withoutTarget = engine.snapshot(
+const withoutTarget = engine.reading.snapshot(
   replayCase(engine, "healthy", (raw, probe, member) =>
     probe === "metrics" && member !== leader ? raw.replace(/^etcd_network_active_peers.*\n/gm, "") : raw,
   ),

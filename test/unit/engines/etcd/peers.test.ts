@@ -12,7 +12,7 @@ import type { HistogramBucket } from "../../../../main/remote/probe/parse/metric
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
-const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, reading: { probes: createEtcdProbes } };
 const recorded: Members = replayCase(
   parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>,
   "leader-changing",
@@ -53,7 +53,7 @@ it("does not transfer leadership to a member that is not connected to a majority
   const snapshot = buildEtcdSnapshot(cut);
   expect(findEtcdLeader(snapshot)?.member).not.toBe("e2");
   expect(checks.reachesMajority(snapshot, { member: "e2" })?.code).toBe("etcd/reaches-too-few");
-  const moveLeader = etcd.open(({ recoveries }) => recoveries.find(({ action }) => action === "etcd/move-leader"));
+  const moveLeader = etcd.open(({ recovery }) => recovery.actions.find(({ action }) => action === "etcd/move-leader"));
   const offered = moveLeader.targets(snapshot).filter(({ blockers }) => blockers.length === 0);
   expect(offered.map(({ target }) => target)).not.toContain("e2");
 });

@@ -37,7 +37,7 @@ import { assessAltered, listOfferedActions } from "../../../support/altered";
 
 type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 
-const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, reading: { probes: createEtcdProbes } };
 /** Loads a recording of real members. The tests modify only the readings of their directories and disks. */
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);

@@ -7,7 +7,7 @@ import { etcdSettings } from "../../../../main/engines/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engines/etcd/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, reading: { probes: createEtcdProbes } };
 const recorded = (name: string): EtcdSnapshot =>
   buildEtcdSnapshot(replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
 

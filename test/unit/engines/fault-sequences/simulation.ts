@@ -178,7 +178,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
     createRecoveryRunner({
       journal: { write: (run) => runs.set(run.runId, run), runs: () => [...runs.values()], problem: () => null },
       observer: {
-        observe: async () => ({ snapshot: engine.snapshot(await poll("recovery")), takenAt: clock.nowMs() }),
+        observe: async () => ({ snapshot: engine.reading.snapshot(await poll("recovery")), takenAt: clock.nowMs() }),
       },
       performer: {
         show: (_node, effect) => effect.kind,
@@ -244,7 +244,8 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
 function createReader(engine, world, clock) {
   const probesByMember = new Map();
   const getProbes = (config) =>
-    probesByMember.get(config.member) ?? probesByMember.set(config.member, engine.probes(config)).get(config.member);
+    probesByMember.get(config.member) ??
+    probesByMember.set(config.member, engine.reading.probes(config)).get(config.member);
   const unreachableSince = new Map();
   const getLinkState = (node) => {
     if (world.isReachable(node))
@@ -276,7 +277,7 @@ function createReader(engine, world, clock) {
   }
 
   return {
-    engine: { settings: engine.settings, probes: getProbes },
+    engine: { settings: engine.settings, reading: { probes: getProbes } },
     access: { node: (node) => ({ node, state: () => getLinkState(node) }) },
     take,
   };

@@ -193,7 +193,7 @@ describe("a finding about a failure", () => {
 });
 
 it("does not blame a failed job for the exit of a JobManager, unless that is the job's own JobManager", () => {
-  const patterns = flink.open(({ logs }) => logs.patterns);
+  const patterns = flink.open(({ health }) => health.logs.patterns);
   const selectCauses = (...texts) =>
     selectExitCauseLines(
       texts.map((text) => ({ at: 0, text, explanation: patterns.find(({ pattern }) => pattern.test(text)) ?? null })),

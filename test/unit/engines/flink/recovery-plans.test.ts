@@ -11,7 +11,7 @@ import { replayCase } from "../../../../tools/record/case";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 
 const engine = flink.open((opened) => opened);
-const healthy = engine.snapshot(replayCase(engine, "healthy"));
+const healthy = engine.reading.snapshot(replayCase(engine, "healthy"));
 const [running] = healthy.report.value.jobs;
 const [remembered] = healthy.rememberedJobs;
 const noLeader = { endpoint: null, report: { kind: "missing", reason: { code: "flink/no-leader", facts: {} } } };
@@ -52,7 +52,7 @@ function plan(
   target = "count",
 ) {
   const snapshot = { ...healthy, ...changes };
-  const recovery = engine.recoveries.find((one) => one.action === `flink/${action}`);
+  const recovery = engine.recovery.actions.find((one) => one.action === `flink/${action}`);
   const blockers = [
     ...recovery.blockers(snapshot),
     ...recovery.targets(snapshot).find((one) => one.target === target).blockers,
@@ -83,7 +83,7 @@ it("gives every job a target of its own", () => {
   const ids = ["11111111", "0000000022222222", "33333333aa", "33333333bb", "44444444"].map((id) => id.padEnd(32, "0"));
   const copy = (job) => ids.map((id, at) => ({ ...job, id, name: names[at] }));
   const snapshot = { ...healthy, ...withJobs(copy(running)), rememberedJobs: copy(remembered) };
-  const { targets } = engine.recoveries.find(({ action }) => action === "flink/take-savepoint");
+  const { targets } = engine.recovery.actions.find(({ action }) => action === "flink/take-savepoint");
   expect(targets(snapshot).map(({ target }) => target)).toEqual([
     "a",
     "b (22222222)",
@@ -484,7 +484,9 @@ describe("restart-daemon", () => {
 
   it("is not verified by a job that still runs as it did before", () => {
     for (const member of [leader, taskManager])
-      expect(engine.evaluateCondition(healthy, restart(member).goal[1])).toMatchObject({ code: "flink/not-recovered" });
+      expect(engine.recovery.evaluateCondition(healthy, restart(member).goal[1])).toMatchObject({
+        code: "flink/not-recovered",
+      });
   });
 
   it("may lose data if it starts an application that high availability does not recover", () => {

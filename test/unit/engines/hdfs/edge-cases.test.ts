@@ -27,7 +27,7 @@ import { assessAltered } from "../../../support/altered";
 
 type Members = readonly MemberProbeResults<typeof hdfsSettings, HdfsProbes>[];
 
-const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
+const parts = { id: "hdfs", settings: hdfsSettings, reading: { probes: createHdfsProbes } };
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
 const without = (...names: readonly string[]): Members =>

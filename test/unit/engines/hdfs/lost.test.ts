@@ -13,9 +13,9 @@ const objections = (alter: ResponseModifier, name = recording): readonly string[
 };
 const planned = (alter: ResponseModifier) =>
   hdfs.open((opened) =>
-    opened.recoveries
+    opened.recovery.actions
       .find(({ action }) => action === "hdfs/take-over")!
-      .plan(opened.snapshot(replayCase(opened, recording, alter)), "h2:namenode"),
+      .plan(opened.reading.snapshot(replayCase(opened, recording, alter)), "h2:namenode"),
   );
 /** Sets the seconds since a DataNode last had a response from the NameNode on `host`. */
 const withLastContact = (raw: string, host: string, seconds: number): string =>

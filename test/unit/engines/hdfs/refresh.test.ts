@@ -5,7 +5,9 @@ import { replayCase } from "../../../../tools/record/case";
 const planned = (recording: string, names: string, wanted = "hdfs/refresh-nodes", target = "all") =>
   hdfs.open((opened) => {
     const members = replayCase(opened, recording, (raw, probe) => (probe === "excluded" ? `line ${names}\n` : raw));
-    return opened.recoveries.find(({ action }) => action === wanted)!.plan(opened.snapshot(members), target);
+    return opened.recovery.actions
+      .find(({ action }) => action === wanted)!
+      .plan(opened.reading.snapshot(members), target);
   });
 
 it("names the DataNodes that a manually edited exclude file decommissions, and refuses if too few would remain", () => {

@@ -103,9 +103,9 @@ it("with Kerberos, fails over with the command-line tool, names the ticket's own
         ...one,
         memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, kerberos: true, tool } },
       }));
-      return opened.recoveries
+      return opened.recovery.actions
         .find(({ action }) => action === "hdfs/failover")!
-        .plan(opened.snapshot(members), "h2:namenode");
+        .plan(opened.reading.snapshot(members), "h2:namenode");
     });
   const { steps, warnings } = planned("hdfs");
   expect(steps.map(({ effect }) => effect.kind === "run" && effect.command.argv.slice(2).join(" "))).toEqual([

@@ -100,7 +100,7 @@ describe("HDFS", () => {
     const { script } = hdfs.open((opened: UntypedValue) => {
       const { memberConfig } = replayCase(opened, "healthy").find((one) => one.memberConfig.member === "h1:namenode")!;
       const settings = { ...memberConfig.settings, nameDirectories: `${folder}/hadoop-hdfs/dfs/name` };
-      return opened.probes({ ...memberConfig, settings }).image.ask;
+      return opened.reading.probes({ ...memberConfig, settings }).image.ask;
     });
     const answer = execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" });
     const lost = cluster

@@ -324,9 +324,9 @@ describe("incident reports", () => {
   });
 
   it("docker-spark 43: the log has another time format", () => {
-    expect(spark.open(({ logs }) => logs.parseTime("2018-07-31 16:58:31 INFO  Master:2611 - Started daemon"))).toBe(
-      "2018-07-31T16:58:31.000",
-    );
+    expect(
+      spark.open(({ health }) => health.logs.parseTime("2018-07-31 16:58:31 INFO  Master:2611 - Started daemon")),
+    ).toBe("2018-07-31T16:58:31.000");
   });
 
   it("raysort 39: the history server shows nothing, because no event log is written", () => {

@@ -5,7 +5,9 @@ import { replayCase } from "../../../../tools/record/case";
 
 /** In the recording one broker has no partitions. It is given this much data, as if from a few large ones. */
 function listAdvice(gibibytesOnEmptyBroker) {
-  const snapshot = structuredClone(kafka.open((engine) => engine.snapshot(replayCase(engine, "broker-emptied"))));
+  const snapshot = structuredClone(
+    kafka.open((engine) => engine.reading.snapshot(replayCase(engine, "broker-emptied"))),
+  );
   for (const { nodeId, directories } of snapshot.servers.filter((one) => one.directories.kind === "value"))
     for (const directory of directories.value) {
       const isEmpty = !snapshot.partitions.some(({ replicas }) => replicas.includes(nodeId));

@@ -8,14 +8,14 @@ const engine = kafka.open((opened) => opened);
 
 /** Combines the dead broker of one recording with the metadata of another, as in the seconds before it is fenced. */
 function killBroker(recording) {
-  const dead = engine
+  const dead = engine.reading
     .snapshot(replayCase(engine, "member-killed"))
     .servers.find(({ memberState }) => memberState.kind === "stopped");
   const { readings } = replayCase(engine, "member-killed").find((one) => one.memberConfig.member === dead.member);
   const members = replayCase(engine, recording).map((one) =>
     one.memberConfig.member === dead.member ? { ...one, readings } : one,
   );
-  return { snapshot: engine.snapshot(members), deadId: dead.nodeId };
+  return { snapshot: engine.reading.snapshot(members), deadId: dead.nodeId };
 }
 
 it("does not count a dead broker that is still listed as in sync towards the fault tolerance", () => {
@@ -30,7 +30,7 @@ it("does not count a dead broker that is still listed as in sync towards the fau
 });
 
 it("does not hand partitions back to a dead preferred leader", () => {
-  const snapshot = engine.snapshot(replayCase(engine, "leaders-not-preferred"));
+  const snapshot = engine.reading.snapshot(replayCase(engine, "leaders-not-preferred"));
   const preferred = listNonPreferredLeaders(snapshot).map(({ replicas }) => replicas[0]);
   expect(preferred).not.toEqual([]);
   expect(listNonPreferredLeaders({ ...snapshot, gone: new Set(preferred) })).toEqual([]);

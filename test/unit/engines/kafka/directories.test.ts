@@ -16,7 +16,7 @@ import { assessAltered } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
-const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, reading: { probes: createKafkaProbes } };
 const failed = "/var/lib/kafka/b";
 
 /** Modifies a broker's response to report an offline log directory. */

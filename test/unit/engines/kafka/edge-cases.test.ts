@@ -16,7 +16,7 @@ import { replayCase, type ResponseModifier } from "../../../../tools/record/case
 
 type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
-const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, reading: { probes: createKafkaProbes } };
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, name);
 

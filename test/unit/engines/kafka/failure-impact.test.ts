@@ -81,7 +81,7 @@ it("recorded: kafka / E: the predicted impact of stopping each broker matches a 
 });
 
 describe("when min.insync.replicas is unknown", () => {
-  const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
+  const parts = { id: "kafka", settings: kafkaSettings, reading: { probes: createKafkaProbes } };
   const healthy = buildKafkaSnapshot(
     replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
   );

@@ -28,7 +28,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
-const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, reading: { probes: createKafkaProbes } };
 const healthy: Members = replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");
 const evaluate = createConditionEvaluator(kafkaEvaluators);
 

@@ -4,12 +4,12 @@ import { openEngine } from "../redis/support";
 
 it("the remaining Kafka server tests the hosts of the lost controllers, once no quorum is seen", () => {
   const engine = openEngine("kafka");
-  const healthy = engine.snapshot(replayCase(engine, "healthy-combined"));
+  const healthy = engine.reading.snapshot(replayCase(engine, "healthy-combined"));
   const servers = healthy.servers.map((one) =>
     one.node === "m3" ? one : { ...one, reachability: { state: "unreachable" } },
   );
-  expect(engine.peerLinks({ ...healthy, servers })).toEqual([]);
-  expect(engine.peerLinks({ ...healthy, servers, quorum: null })).toMatchObject([
+  expect(engine.model.peerLinks({ ...healthy, servers })).toEqual([]);
+  expect(engine.model.peerLinks({ ...healthy, servers, quorum: null })).toMatchObject([
     { from: "m3", to: "m1", target: { port: 9093 } },
     { from: "m3", to: "m2", target: { port: 9093 } },
   ]);

@@ -15,7 +15,7 @@ import { replayCase } from "../../../../tools/record/case";
 type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 const healthy: Members = replayCase(
-  { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes } as unknown as Engine<
+  { id: "kafka", settings: kafkaSettings, reading: { probes: createKafkaProbes } } as unknown as Engine<
     typeof kafkaSettings,
     KafkaProbes,
     unknown

@@ -39,7 +39,7 @@ it("reports a full /boot only at watch level, and any other full disk at its nor
 it("bases the forecast on a data disk even if /boot is fuller", () => {
   const fullest = (line: string): unknown =>
     hostMonitoringEngine.open((host) => {
-      const [first] = host.members(host.snapshot(replayCase(host, "healthy", mounted(line))));
+      const [first] = host.views.members(host.reading.snapshot(replayCase(host, "healthy", mounted(line))));
       const figure = first?.figures.find(({ fillsUp }) => fillsUp)?.figure;
       return figure?.state === "known" ? figure.value : null;
     });

@@ -152,7 +152,7 @@ it.each([
     "fell-back",
   ],
 ])("explains the log line %s", (line, time, name) => {
-  expect([mysql.open(({ logs }) => logs?.parseTime(line)), explainLogLine(mysql, line)]).toEqual([
+  expect([mysql.open(({ health }) => health.logs?.parseTime(line)), explainLogLine(mysql, line)]).toEqual([
     time,
     `mysql/log.${name}`,
   ]);

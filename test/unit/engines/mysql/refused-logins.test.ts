@@ -10,9 +10,11 @@ it.each([
   ["connection_control_failed_connections_threshold", 0, undefined],
 ])("with %s = %i, tests of a port are harmful: %s", (name, value, isHarmful) => {
   const add = replaceIn(/ variables$/, "[", `[{"Variable_name":"${name}","Value":"${value}"},`);
-  const snapshot = mysql.snapshot(replayCase(mysql, "healthy", add));
+  const snapshot = mysql.reading.snapshot(replayCase(mysql, "healthy", add));
   const occasion = { kind: "promotion", member: snapshot.servers[1].member };
-  const planned = mysql.safety.listConnections(snapshot, occasion, () => null).flatMap((need) => need.connections);
-  for (const tests of [mysql.listEndpoints(snapshot), mysql.peerLinks(snapshot), planned])
+  const planned = mysql.recovery.safety
+    .listConnections(snapshot, occasion, () => null)
+    .flatMap((need) => need.connections);
+  for (const tests of [mysql.clients?.listEndpoints(snapshot), mysql.model.peerLinks(snapshot), planned])
     expect(new Set(tests.map(({ isTestHarmful }) => isTestHarmful))).toEqual(new Set([isHarmful]));
 });

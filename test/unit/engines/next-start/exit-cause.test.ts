@@ -8,7 +8,9 @@ import { parseProcessExit } from "../../../../main/engines/shared/process/read-e
 
 const origin = { member: "m", node: "m", kind: "file", clockOffsetMs: 0, zone: [] } as const;
 const parse = (id: string, lines: readonly string[]) =>
-  engines.find((engine) => engine.id === id)!.open(({ logs }) => parseLogLines(lines.join("\n"), logs!, origin));
+  engines
+    .find((engine) => engine.id === id)!
+    .open(({ health }) => parseLogLines(lines.join("\n"), health.logs!, origin));
 const pg = (pid: number, text: string) => `2026-12-17 09:14:02.118 UTC [${pid}] ${text}`;
 const java = (text: string) => `2026-12-17 09:14:02,118 ${text}`;
 const redis = (text: string, role = "M") => `7:${role} 17 Dec 2026 09:14:02.118 ${text}`;

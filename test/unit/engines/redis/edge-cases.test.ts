@@ -20,7 +20,7 @@ const factsOf = ({ findings }: Assessment, code: string): readonly unknown[] =>
   findings.filter((one) => one.code === code).map(({ level, facts }) => [level, facts["next"]]);
 
 describe("a failed save on a master", () => {
-  const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+  const parts = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
   const failing = replayCase(
     parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
     "healthy",

@@ -6,7 +6,7 @@ import { replayCase } from "../../../../tools/record/case";
 import "../../../../tools/setup/all-engines";
 
 const [recorded] = findEngineById("redis-replication").open(
-  (engine) => engine.snapshot(replayCase(engine, "healthy")).servers,
+  (engine) => engine.reading.snapshot(replayCase(engine, "healthy")).servers,
 );
 const count = (requests, takenAt) => ({
   kind: "value",

@@ -4,7 +4,7 @@ import { engines } from "../../../../tools/setup/all-engines";
 
 export const openEngine = (id: string) => engines.find((one) => one.id === id).open((engine) => engine);
 export const findRecovery = (action: string) =>
-  openEngine(action.split("/")[0]).recoveries.find((one) => one.action === action);
+  openEngine(action.split("/")[0]).recovery.actions.find((one) => one.action === action);
 
 /** Replaces text in the responses whose `MEMBER PROBE` matches. */
 export const replaceIn = (where: RegExp, from: RegExp | string, to: string) => (raw, probe, member) =>

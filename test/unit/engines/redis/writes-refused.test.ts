@@ -15,7 +15,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>;
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
 /** r1 has one good replica and requires two. */
 const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,

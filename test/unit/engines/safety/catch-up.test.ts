@@ -20,7 +20,7 @@ it.each(["postgresql", "patroni", "mysql", "redis-replication", "redis-sentinel"
     const { engine, snapshot, assessment } = observeRecording(findEngineById(id), "healthy");
     const replicas = assessment.members.filter(({ roleTraits }) => roleTraits?.includes("replica"));
     expect(replicas).not.toEqual([]);
-    expect(engine.listReplicaPositions(snapshot).map(({ member }) => member)).toEqual(
+    expect(engine.model.listReplicaPositions(snapshot).map(({ member }) => member)).toEqual(
       replicas.map(({ member }) => member),
     );
   },

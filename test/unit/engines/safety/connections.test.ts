@@ -33,8 +33,8 @@ function createNetwork({ client = (_node, _command) => "connected", port = (_nod
 function openCase(id: string, name = "healthy") {
   const engine = engines.find((one) => one.id === id).open((opened) => opened);
   const members = replayCase(engine, name);
-  const snapshot = engine.snapshot(members);
-  const findRecovery = (action) => engine.recoveries.find((one) => one.action === `${id}/${action}`);
+  const snapshot = engine.reading.snapshot(members);
+  const findRecovery = (action) => engine.recovery.actions.find((one) => one.action === `${id}/${action}`);
   const names = members.map(({ memberConfig }) => memberConfig.member);
   const select = (messages = []) => messages.filter(({ code }) => code.startsWith("connections/")).map(say);
   return {
@@ -44,7 +44,7 @@ function openCase(id: string, name = "healthy") {
       return { blockers: select(blockers), warnings: select(warnings) };
     },
     survey: (lookUp) =>
-      surveyConnections(engine.safety, snapshot, names, (node, probe) => Promise.resolve(lookUp(node, probe))),
+      surveyConnections(engine.recovery.safety, snapshot, names, (node, probe) => Promise.resolve(lookUp(node, probe))),
   };
 }
 

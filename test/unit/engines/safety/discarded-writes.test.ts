@@ -19,7 +19,8 @@ const answer =
     return found[1] === null ? unreadable : { kind: "value", value: parse(found[1]) };
   };
 
-const buildSnapshot = (id, name, modifier?) => openEngine(id).snapshot(replayCase(openEngine(id), name, modifier));
+const buildSnapshot = (id, name, modifier?) =>
+  openEngine(id).reading.snapshot(replayCase(openEngine(id), name, modifier));
 const findStopped = (members) => members.find(({ memberState }) => memberState.kind === "stopped");
 
 function plan(action, snapshot, target, lookUp) {
@@ -288,7 +289,8 @@ describe("a former primary", () => {
   it("of MySQL is compared before its rebuild, and so is a replica with errant transactions", () => {
     const snapshot = buildSnapshot("mysql", "errant-transaction");
     const compared = snapshot.servers.flatMap(
-      ({ member }) => openEngine("mysql").safety.describeOverwrittenWrites(snapshot, member, () => null)?.writes ?? [],
+      ({ member }) =>
+        openEngine("mysql").recovery.safety.describeOverwrittenWrites(snapshot, member, () => null)?.writes ?? [],
     );
     expect(compared).toMatchObject([{ lostCount: 1 }]);
   });
@@ -346,9 +348,9 @@ it.each([
 it("every engine that can rewind or rebuild a member says what that would discard", () => {
   const silent = engines.filter((one) =>
     one.open(
-      ({ recoveries, safety }) =>
-        recoveries.some(({ traits = [] }) => traits.includes("rewind") || traits.includes("rebuild")) &&
-        safety.describeOverwrittenWrites === undefined,
+      ({ recovery }) =>
+        recovery.actions.some(({ traits = [] }) => traits.includes("rewind") || traits.includes("rebuild")) &&
+        recovery.safety.describeOverwrittenWrites === undefined,
     ),
   );
   expect(silent).toEqual([]);

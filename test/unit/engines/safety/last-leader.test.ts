@@ -36,8 +36,8 @@ it("gives the record only to the member that it names", () => {
 
 function open(id, recording, memory) {
   const engine = engines.find((one) => one.id === id).open((opened) => opened);
-  const snapshot = engine.snapshot(replayCase(engine, recording).map((one) => ({ ...one, memory })));
-  return { engine, snapshot, memory: JSON.parse(JSON.stringify(engine.remember(snapshot).value)) };
+  const snapshot = engine.reading.snapshot(replayCase(engine, recording).map((one) => ({ ...one, memory })));
+  return { engine, snapshot, memory: JSON.parse(JSON.stringify(engine.reading.remember(snapshot).value)) };
 }
 
 describe.each([
@@ -47,7 +47,7 @@ describe.each([
 ])("%s", (id, later) => {
   it("records its leader, and keeps the record in the next poll", () => {
     const { engine, snapshot, memory } = open(id, "healthy");
-    const [{ leader }] = engine.safety.listTakeoverGroups(snapshot);
+    const [{ leader }] = engine.recovery.safety.listTakeoverGroups(snapshot);
     expect(recallLastLeader(memory).member).toBe(leader);
     expect(open(id, later, memory).memory.member).toBe(leader);
   });
@@ -64,7 +64,7 @@ it("reads the MySQL memory of a released version, which has no timeline", () => 
 it("does not fence unattended the Redis master that is on record, unless a failover has replaced it since", () => {
   const planFence = (member, promoted) => {
     const { engine, snapshot } = open("redis-replication", "split-view", { member });
-    const fence = engine.recoveries.find(({ action }) => action === "redis-replication/fence");
+    const fence = engine.recovery.actions.find(({ action }) => action === "redis-replication/fence");
     return fence.planDeferredFence(snapshot, "g1", promoted).steps.length > 0;
   };
   expect([planFence("g2"), planFence("g1"), planFence("g1", "g2")]).toEqual([true, false, true]);

@@ -31,11 +31,11 @@ export function observe(
   { recording, alter, alterMembers = (all) => all, lookUp, action, target, cause }: Situation,
 ) {
   const members = alterMembers(replayCase(engine, recording, alter));
-  const snapshot = engine.snapshot(members);
+  const snapshot = engine.reading.snapshot(members);
   const assessment = assessMembers(engine, recording, members);
   const seen = { engine, snapshot, assessment, target, cause };
   if (action === undefined) return seen;
-  const recovery = engine.recoveries.find((one) => one.action === `${engine.id}/${action}`);
+  const recovery = engine.recovery.actions.find((one) => one.action === `${engine.id}/${action}`);
   const early = [
     ...recovery.blockers(snapshot),
     ...(recovery.targets(snapshot).find((one) => one.target === target)?.blockers ?? []),
@@ -73,7 +73,7 @@ function expectLossRating({ blockers, plan, risk, cause }) {
 
 /** Expects a shared finding about the cause, or the engine's own finding that stands in for it. */
 function expectReported({ engine, snapshot, assessment, cause }) {
-  const own = engine.safety
+  const own = engine.recovery.safety
     .listTakeoverGroups(snapshot)
     .flatMap((group) => [group, ...group.candidates].flatMap(({ shortfalls = [] }) => shortfalls))
     .find(({ message }) => message.code === cause)?.reportedAs;

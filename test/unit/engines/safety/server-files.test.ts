@@ -122,7 +122,9 @@ it.each([
   ["zookeeper", zookeeper.planStart("z1", { stopped: ["z1"] }), { end: [1, 4], committed: [1, 3] }],
 ])("reads the position in a log of %s", (id, situation, expected) => {
   const seen = observeIn(id, { ...situation, action: undefined });
-  expect(seen.engine.safety.describeStart(seen.snapshot, seen.target, situation.lookUp).data).toMatchObject(expected);
+  expect(seen.engine.recovery.safety.describeStart(seen.snapshot, seen.target, situation.lookUp).data).toMatchObject(
+    expected,
+  );
 });
 
 describe("a voter whose log has grown since the leader was polled", () => {

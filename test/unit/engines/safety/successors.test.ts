@@ -15,8 +15,8 @@ function assess(id, { odd, alterMembers = (all) => all } = {}) {
   const peers = members.map(({ memberConfig }) => memberConfig.member).filter((member) => member !== odd);
   const data =
     odd === undefined ? [] : [{ unit: "t", member: odd, peers, wasLeader: false, lacksMajority: false, foundAt: 0 }];
-  const snapshot = (all) => attachKnownDifferences(engine.snapshot(all), { data, accepted: [] });
-  const assessment = assessMembers({ ...engine, snapshot }, "healthy", members);
+  const snapshot = (all) => attachKnownDifferences(engine.reading.snapshot(all), { data, accepted: [] });
+  const assessment = assessMembers({ ...engine, reading: { ...engine.reading, snapshot } }, "healthy", members);
   const { outcome } = assessment.ifGone.find(
     (one) => (one.outcome.facts.heir ?? one.outcome.facts.heirs) !== undefined,
   );

@@ -12,10 +12,11 @@ const getCells = (id: string) => cellFiles[`./cells/${id}.ts`] ?? {};
 
 describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened)]))("%s", (id, engine) => {
   const cells = getCells(id);
-  const listSnapshots = () => listCaseNames(id).map((name) => [name, engine.snapshot(replayCase(engine, name))]);
+  const listSnapshots = () =>
+    listCaseNames(id).map((name) => [name, engine.reading.snapshot(replayCase(engine, name))]);
 
   it("supplies safety facts, and has no empty cell", () => {
-    expect(engine.safety).toBeDefined();
+    expect(engine.recovery.safety).toBeDefined();
     expect(Object.keys(rules).filter((rule) => (cells[rule] ?? "").length === 0)).toEqual([]);
   });
 
@@ -24,7 +25,7 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
       it.each([cells[rule]].flat())(`${title}: $recording, $cause`, (situation) => check(observe(engine, situation)));
 
   it("classifies a finding as its stored history is classified", () => {
-    const undeclared = engine.health.filter(
+    const undeclared = engine.health.rules.filter(
       ({ code, kind }) => kind === undefined && getFindingKind({ code }) !== "other",
     );
     expect(undeclared.map(({ code }) => code)).toEqual([]);
@@ -33,10 +34,10 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
   it("tolerates no failure in any recording whose leader has no successor", () => {
     const overstated = listSnapshots().filter(
       ([, snapshot]) =>
-        engine.safety
+        engine.recovery.safety
           .listTakeoverGroups(snapshot)
           .some((group) => group.leader !== null && listTakeoverObstacles(group).length > 0) &&
-        engine.tolerance(snapshot).every(({ tolerates, isAside }) => isAside || tolerates > 0),
+        engine.model.tolerance(snapshot).every(({ tolerates, isAside }) => isAside || tolerates > 0),
     );
     expect(overstated.map(([name]) => name)).toEqual([]);
   });
@@ -44,12 +45,12 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
   it("declares every start and every handover, so that the rules see them", () => {
     const undeclared = new Set();
     for (const [, snapshot] of listSnapshots())
-      for (const recovery of engine.recoveries.filter((one) => one.blockers(snapshot).length === 0)) {
+      for (const recovery of engine.recovery.actions.filter((one) => one.blockers(snapshot).length === 0)) {
         const target = recovery.targets(snapshot).find(({ blockers }) => blockers.length === 0);
         const steps = target === undefined ? [] : recovery.plan(snapshot, target.target).steps;
         if (steps.length === 0) continue;
         const changesLeader = target.replacedLeader !== undefined || recovery.automatic?.kind === "fail-over";
-        const hasLeaders = engine.safety.listTakeoverGroups(snapshot).length > 0;
+        const hasLeaders = engine.recovery.safety.listTakeoverGroups(snapshot).length > 0;
         if (changesLeader && hasLeaders && ![target, ...steps].some((one) => one.promotes ?? one.replacesByElection))
           undeclared.add(recovery.action);
         for (const { effect, starts, title } of steps)
@@ -61,26 +62,26 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
 
   it("declares whom it fences in every answer to two leaders", () => {
     const splitCodes = [cells.twoLeaders].flat().map(({ cause }) => cause);
-    const fences = engine.recoveries.filter(
+    const fences = engine.recovery.actions.filter(
       ({ answers, action }) => action.includes("fence") && answers.some((code) => splitCodes.includes(code)),
     );
     const targets = listSnapshots().flatMap(([, snapshot]) => fences.flatMap((one) => one.targets(snapshot)));
-    expect(targets.length > 0).toBe(engine.safety.describeRivalry !== undefined);
+    expect(targets.length > 0).toBe(engine.recovery.safety.describeRivalry !== undefined);
     expect(targets.filter(({ target, fences: fenced }) => fenced !== target)).toEqual([]);
   });
 
   it("offers no promotion in an outage that the rule on proof of death refuses", () => {
     const unproven = [];
     for (const [name, snapshot] of listSnapshots()) {
-      const leaderless = engine.safety
+      const leaderless = engine.recovery.safety
         .listTakeoverGroups(snapshot)
         .flatMap(({ leader, candidates }) => (leader === null ? candidates.map(({ member }) => member) : []));
       if (leaderless.length === 0) continue;
-      for (const recovery of engine.recoveries.filter((one) => one.blockers(snapshot).length === 0))
+      for (const recovery of engine.recovery.actions.filter((one) => one.blockers(snapshot).length === 0))
         for (const { target, promotes, replaces, blockers } of recovery.targets(snapshot)) {
           if (blockers.length > 0 || !leaderless.includes(promotes)) continue;
           const replacement = replaces ?? recovery.replaces ?? { isAttested: false };
-          const outage = engine.safety.describeOutage(snapshot, replacement);
+          const outage = engine.recovery.safety.describeOutage(snapshot, replacement);
           const refusals =
             "lock" in outage
               ? listLockReplacementBlockers(outage)

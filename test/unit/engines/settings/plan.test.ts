@@ -7,7 +7,7 @@ import { compareState } from "../../../../main/engines/shared/settings/condition
 import { planPendingRestart, planSettingChange } from "../../../../main/engines/shared/settings/plan";
 import { engines } from "../../../../tools/setup/all-engines";
 
-const getComparison = (engine) => engines.find(({ id }) => id === engine).open((one) => one.comparison());
+const getComparison = (engine) => engines.find(({ id }) => id === engine).open((one) => one.verify);
 const message = (code, facts = {}) => ({ code, facts });
 
 const buildStep = (name, member, more) => ({

@@ -25,7 +25,7 @@ import { readResponse, replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof yarnSettings, YarnProbes>[];
 
-const parts = { id: "yarn", settings: yarnSettings, probes: createYarnProbes };
+const parts = { id: "yarn", settings: yarnSettings, reading: { probes: createYarnProbes } };
 const recorded = (name = "healthy"): Members =>
   replayCase(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
 

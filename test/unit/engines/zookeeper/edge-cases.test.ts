@@ -13,7 +13,7 @@ import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>[];
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, reading: { probes: createZookeeperProbes } };
 const healthy: Members = replayCase(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "healthy",

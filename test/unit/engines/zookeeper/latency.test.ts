@@ -15,7 +15,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 type Readings = MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>;
 
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, reading: { probes: createZookeeperProbes } };
 const recorded = replayCase(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "slow-answers",

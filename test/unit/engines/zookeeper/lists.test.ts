@@ -18,7 +18,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>[];
 
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, reading: { probes: createZookeeperProbes } };
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
 /**

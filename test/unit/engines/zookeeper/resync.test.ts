@@ -8,7 +8,9 @@ const closed = "closed myid\nclosed currentEpoch\nclosed acceptedEpoch\nserver.3
 const openStopped = (disk) => editCase(zookeeper, "leader-killed").answer(/z3/, "disk", disk);
 
 function listBlockers(snapshot) {
-  const action = zookeeper.open(({ recoveries }) => recoveries.find((one) => one.action === "zookeeper/resync-server"));
+  const action = zookeeper.open(({ recovery }) =>
+    recovery.actions.find((one) => one.action === "zookeeper/resync-server"),
+  );
   const { blockers } = action.targets(snapshot).find(({ target }) => target === "z3");
   return blockers.map(({ code }) => code).filter((code) => code.includes("data"));
 }

@@ -336,7 +336,10 @@ it("holds no diagnosis back for parts that a server does not give", async () => 
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const known = divideTotal(title, "count", toParts({ a: 1 }));
-  const engine = { settings: {}, totals: { "e/Full": [() => new Promise(() => {}), () => Promise.resolve([known])] } };
+  const engine = {
+    settings: {},
+    health: { totals: { "e/Full": [() => new Promise(() => {}), () => Promise.resolve([known])] } },
+  };
   const server = { member: "db1", node: "n", isReachable: true, settings: {} };
   const diagnosis = addParts(engine, { members: [server] }, { finding, servers: [server] }, Promise.resolve({}));
   await vi.advanceTimersByTimeAsync(5_000);

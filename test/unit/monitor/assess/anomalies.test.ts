@@ -153,9 +153,9 @@ function assessed(now: ClusterMetricsWithEvidence, before: AnomalyHistory): Asse
     buildProblemsAlone(
       assessPoll({
         cluster: fakeCluster,
-        engine: { ...engine, members: () => now.members },
+        engine: { ...engine, views: { ...engine.views, members: () => now.members } },
         members: [],
-        host: { ...engine, members: () => [] },
+        host: { ...engine, views: { ...engine.views, members: () => [] } },
         hosts: [],
         evidence: now.evidence,
         past: { ...before, days: new Map() },

@@ -24,7 +24,7 @@ function poll(limits, more = {}) {
   return buildProblemsAlone(
     assessPoll({
       cluster: { clusterId: "c", name: "c", engine: "etcd", nodes: [], members: [] },
-      engine: { ...engine, limits: () => limits },
+      engine: { ...engine, activity: { ...engine.activity, limits: () => limits } },
       members: replayCase(engine, "healthy"),
       host: hostMonitoringEngine.open((one) => one),
       ...{ transports: new Map(), hosts: [], evidence: [], previous: null, cycle: 1, takenAt: 0, tookMs: 0 },

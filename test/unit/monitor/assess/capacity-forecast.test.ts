@@ -76,7 +76,9 @@ function listForecasts(shown: ClusterMetrics, isGrowing: (who: string) => boolea
 }
 
 it("reports the host whose disk is filling up, with the forecast range, and skips hosts without history", () => {
-  const nodes = hostMonitoringEngine.open((host) => host.members(host.snapshot(replayCase(host, "healthy"))));
+  const nodes = hostMonitoringEngine.open((host) =>
+    host.views.members(host.reading.snapshot(replayCase(host, "healthy"))),
+  );
   const first = nodes[0]?.node ?? "";
   const reportedValue = `The fullest disk of ${first} will be full in about 5 d (estimated range: 5 d to 5 d).`;
   expect(listForecasts({ members: [], nodes }, (who) => who === first)).toEqual([
@@ -85,7 +87,7 @@ it("reports the host whose disk is filling up, with the forecast range, and skip
 });
 
 it("reports one finding for a resource that fills up on all members alike, such as etcd's quota", () => {
-  const members = etcd.open((engine) => engine.members(engine.snapshot(replayCase(engine, "healthy"))));
+  const members = etcd.open((engine) => engine.views.members(engine.reading.snapshot(replayCase(engine, "healthy"))));
   const found = listForecasts({ members, nodes: [] }, () => true);
   expect(found).toEqual([
     [

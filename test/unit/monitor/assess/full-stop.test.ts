@@ -19,9 +19,11 @@ it.each([
   const stopped = kinds.map((_, member) => ({ kind: "stopped", subject: { kind: "member", member } }));
   const emptyBlocker = isNeeded ? { code: "x/empty", facts: {} } : undefined;
   const engine = {
-    recoveries: [{ traits: ["cluster-start"], answers: ["x/Outage"] }],
-    safety: { describeStart: (_, member) => ({ data: { kind: kinds[member] }, emptyBlocker }) },
+    recovery: {
+      actions: [{ traits: ["cluster-start"], answers: ["x/Outage"] }],
+      safety: { describeStart: (_, member) => ({ data: { kind: kinds[member] }, emptyBlocker }) },
+    },
   };
-  const [outage] = adviseClusterStart([{ code: "x/Outage", level: "critical" }, ...stopped], engine, {}, 2);
+  const [outage] = adviseClusterStart([{ code: "x/Outage", level: "critical" }, ...stopped], engine.recovery, {}, 2);
   expect(outage.facts.remedy).toBe(remedy);
 });

@@ -10,7 +10,7 @@ import { redisClusterSettings } from "../../../../main/engines/redis/cluster/set
 import { buildRedisClusterSnapshot } from "../../../../main/engines/redis/cluster/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
 
 function figures(name: string): ReadonlyMap<string, Readonly<Record<string, string>>> {
   const members = listRedisClusterMembers(

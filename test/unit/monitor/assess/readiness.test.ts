@@ -46,17 +46,20 @@ it("appears in the assessment of an otherwise healthy cluster, but not alongside
           cluster: fakeCluster,
           engine: {
             ...engine,
-            failureImpact: () => ifGone("critical", "ok"),
-            health:
-              finding === "degraded"
-                ? [
-                    {
-                      code: "fake/Slow",
-                      level: finding,
-                      find: () => [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }],
-                    },
-                  ]
-                : [],
+            model: { ...engine.model, failureImpact: () => ifGone("critical", "ok") },
+            health: {
+              ...engine.health,
+              rules:
+                finding === "degraded"
+                  ? [
+                      {
+                        code: "fake/Slow",
+                        level: finding,
+                        find: () => [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }],
+                      },
+                    ]
+                  : [],
+            },
           },
           members: [],
           host: engine,

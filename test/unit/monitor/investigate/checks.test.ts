@@ -337,13 +337,13 @@ describe("the guard on an investigation's commands", () => {
 });
 
 it("a replica's short write, which Redis logs without an error, leads to its full disk", async () => {
-  const snapshot = redis.open((engine) => engine.snapshot(replayCase(engine, "healthy")));
+  const snapshot = redis.open((engine) => engine.reading.snapshot(replayCase(engine, "healthy")));
   const code = "redis-replication/ReplicaLinkDown";
   const finding = {
     code,
     subject,
     firstSeenAt: nowMs,
-    consequences: redis.open(({ consequences }) => consequences[code]),
+    consequences: redis.open(({ health }) => health.consequences[code]),
   };
   const log = line(
     "11:59:58",

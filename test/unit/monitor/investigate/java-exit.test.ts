@@ -50,7 +50,7 @@ describe.each([
       { code: `${id}/${name}`, subject: { kind: "member", member: "a" } },
       {
         servers: [createServer("a", { files })],
-        snapshot: engine.open((one) => one.snapshot(replayCase(one, "healthy"))),
+        snapshot: engine.open((one) => one.reading.snapshot(replayCase(one, "healthy"))),
         logs: { a: log },
         respond: ({ command }) =>
           command.argv.includes("/etc/new.conf") ? "9000\n8000 /etc/old.conf\n8900 /etc/new.conf\n" : undefined,
@@ -87,7 +87,7 @@ describe.each([
     });
 
   // ZooKeeper logs nothing on SIGTERM.
-  for (const { sample } of engine.open(({ logs }) => logs.marks.filter(({ mark }) => mark === "stop-request")))
+  for (const { sample } of engine.open(({ health }) => health.logs.marks.filter(({ mark }) => mark === "stop-request")))
     it("takes a request to stop for a shutdown, even if it is logged as an error", async () => {
       const stamp = heading.includes(`[${time}]`) ? `[${time}]` : time;
       const { causes } = await diagnose(`${stamp} ERROR Daemon: ${sample}`);
@@ -112,7 +112,7 @@ describe("a DataNode's configuration", () => {
       { code: "hdfs/DataNodeStopped", subject: { kind: "member", member: "a" } },
       {
         servers: [createServer("a", { files })],
-        snapshot: hdfs.open((one) => one.snapshot(replayCase(one, "healthy"))),
+        snapshot: hdfs.open((one) => one.reading.snapshot(replayCase(one, "healthy"))),
         logs: { a: log },
         respond: ({ command: { argv } }) => execFileSync(argv[0], argv.slice(1), { encoding: "utf8" }),
       },

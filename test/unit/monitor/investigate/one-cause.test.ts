@@ -202,7 +202,7 @@ describe("the order of an examination", () => {
 });
 
 describe("logins that a MySQL server refuses without a reason", () => {
-  const snapshot = mysqlEngine.open((engine) => engine.snapshot(replayCase(engine, "healthy")));
+  const snapshot = mysqlEngine.open((engine) => engine.reading.snapshot(replayCase(engine, "healthy")));
   const { member } = snapshot.servers[0];
   const finding = { ...about(member), code: "access/LoginsRefused" };
   const abort =
@@ -233,7 +233,7 @@ describe("logins that a MySQL server refuses without a reason", () => {
 });
 
 describe("a Galera member whose applier waits for a lock", () => {
-  const snapshot = mysqlEngine.open((engine) => engine.snapshot(replayCase(engine, "galera-flow-control")));
+  const snapshot = mysqlEngine.open((engine) => engine.reading.snapshot(replayCase(engine, "galera-flow-control")));
   const session = (id, age = null) => ({ id, account: "dba@localhost", age });
 
   it.each([

@@ -13,7 +13,7 @@ import { replayCase } from "../../../../tools/record/case";
 import { editCase, listFindingLevels } from "../../../support/field-cases";
 import { createInquiry, createServer, diagnoseFinding } from "../../../support/inquiry";
 
-const loadSnapshot = (engine, name = "healthy") => engine.open((one) => one.snapshot(replayCase(one, name)));
+const loadSnapshot = (engine, name = "healthy") => engine.open((one) => one.reading.snapshot(replayCase(one, name)));
 const listCodes = (causes) => causes.map(({ message }) => message.code);
 
 async function diagnose(engine, name, member, logs, snapshot = loadSnapshot(engine)) {
@@ -85,7 +85,7 @@ describe("a stalled Kafka group", () => {
   it("is traced to a client ID and host in the coordinator's recorded response", async () => {
     const responses = new Map();
     const keepResponse = (raw, probe, member) => (probe === "assigned" && responses.set(member, raw), raw);
-    const snapshot = kafka.open((one) => one.snapshot(replayCase(one, "consumer-lag", keepResponse)));
+    const snapshot = kafka.open((one) => one.reading.snapshot(replayCase(one, "consumer-lag", keepResponse)));
     const finding = { code: "kafka/GroupStandsStill", facts: { group: "billing" } };
     const respond = (_ask, node) => responses.get(node);
     const [cause] = (await diagnoseFinding(kafka, finding, { servers: [], snapshot, respond })).causes;
@@ -137,8 +137,8 @@ describe("Kafka", () => {
 
   it("says why no preferred leader can be elected while a broker is down", () => {
     const snapshot = loadSnapshot(kafka, "member-killed");
-    const blockers = kafka.open(({ recoveries }) =>
-      recoveries.find(({ action }) => action === "kafka/elect-preferred").blockers(snapshot),
+    const blockers = kafka.open(({ recovery }) =>
+      recovery.actions.find(({ action }) => action === "kafka/elect-preferred").blockers(snapshot),
     );
     expect(blockers).toMatchObject([{ code: "kafka/preferred-unavailable" }]);
   });

@@ -11,7 +11,7 @@ it("an investigation knows that a server in maintenance is stopped", () =>
     const servers = listServers(engine, {
       cluster: { members: members.map(({ memberConfig }) => memberConfig) },
       assessment: { ...seen, findings: [], setAside: seen.findings },
-      snapshot: engine.snapshot(members),
+      snapshot: engine.reading.snapshot(members),
       members,
     });
     expect(servers.filter(({ isStopped }) => isStopped).map(({ member }) => member)).toEqual(["pg-1"]);

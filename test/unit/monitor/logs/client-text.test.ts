@@ -106,7 +106,7 @@ describe("a log", () => {
   ])("of %s has no value of %j, except for an administrator who asks", (engine, text) => {
     expect(JSON.stringify(read(engine, text))).not.toContain("MARK");
     const origin = { member: "s1", node: "s1", kind: "file", clockOffsetMs: 0, zone: [], isWhole: true };
-    const whole = findEngineById(engine).open(({ logs }) => parseLogLines(text, logs, origin));
+    const whole = findEngineById(engine).open(({ health }) => parseLogLines(text, health.logs, origin));
     expect(whole.map((line) => line.text).join("\n")).toBe(text);
   });
 

@@ -31,7 +31,7 @@ it.each([
   expect(read(engine, text).join("\n")).not.toContain("MARK");
   const journal = text.replace(/^/gm, "1795517995.773 - server[9]: ");
   const origin = { member: "s1", node: "s1", kind: "journal", clockOffsetMs: 0, zone: [] };
-  const lines = findEngineById(engine).open(({ logs }) => parseLogLines(journal, logs, origin));
+  const lines = findEngineById(engine).open(({ health }) => parseLogLines(journal, health.logs, origin));
   expect(JSON.stringify(lines)).not.toContain("MARK");
   expect(lines[0].text).toMatch(/^server\[9\]: /);
 });

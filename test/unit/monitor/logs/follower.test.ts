@@ -315,7 +315,7 @@ describe("the patterns of a period", () => {
       lines: parseLog(engine, "p1", text),
       problem: null,
       memory,
-      declared: engine.open(({ logs }) => logs),
+      declared: engine.open(({ health }) => health.logs),
     };
     return buildPatternReport([log], startMs, startMs + hourMs);
   };

@@ -3,7 +3,7 @@ import { findLogMark } from "../../../../contract/logic/log-entries";
 import { findEngineById } from "../../../../main/engines/registry";
 import { engines } from "../../../../tools/setup/all-engines";
 
-const getMarks = (id) => findEngineById(id).open(({ logs }) => logs?.marks);
+const getMarks = (id) => findEngineById(id).open(({ health }) => health.logs?.marks);
 
 describe.each(engines.map(({ id }) => id).filter(getMarks))("the log of %s", (id) => {
   const marks = getMarks(id);

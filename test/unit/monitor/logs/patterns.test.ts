@@ -62,7 +62,7 @@ describe("the level and the message are found in the format of", () => {
     );
     const text = parseJournalEntries(json.join("")).map((one) => one.text);
     const origin = { member: "e1", node: "e1", kind: "journal", clockOffsetMs: 0, zone: [] };
-    const lines = findEngineById("etcd").open(({ logs }) => parseLogLines(text.join(""), logs, origin));
+    const lines = findEngineById("etcd").open(({ health }) => parseLogLines(text.join(""), health.logs, origin));
     expect(groupLogEntries(lines).map(({ kind }) => kind)).toEqual(["other", "error"]);
   });
 });

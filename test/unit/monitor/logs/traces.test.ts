@@ -31,10 +31,12 @@ it("never quotes a test as the last error", async () => {
 it("examines no link that is known to work", () => {
   const target = { kind: "tcp", host: "a", port: 2888 };
   const engine = {
-    peerLinks: () => [
-      { from: "b", to: "a", target, isWorking: true },
-      { from: "c", to: "a", target },
-    ],
+    model: {
+      peerLinks: () => [
+        { from: "b", to: "a", target, isWorking: true },
+        { from: "c", to: "a", target },
+      ],
+    },
   };
   const members = ["a", "b", "c"].map((member) => ({ member, node: member }));
   expect(listNeededLinks(engine, { members }, null)).toMatchObject([{ from: "c" }]);

@@ -24,7 +24,7 @@ describe("the previous reading used for comparison", () => {
     const node = { node: "n1", read, state: () => ({ state: "idle" }) };
     const access = { node: () => node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
-    const engine = { settings: {}, probes: () => probes };
+    const engine = { settings: {}, reading: { probes: () => probes } };
     const seen: (readonly unknown[])[] = [];
     let before: Counts | null = null;
     for (const passMs of [0, 31_000, 10_000, 31_000, 31_000, 31_000]) {
@@ -61,7 +61,7 @@ describe("the previous reading used for comparison", () => {
     });
     const access = { node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
-    const engine = { settings: {}, probes: () => probes };
+    const engine = { settings: {}, reading: { probes: () => probes } };
     const members = ["n1", "n2", "n3"].map((name) => ({ member: "host", node: name, settings: {} }));
     const first: Counts = await pollClusterMembers({ access, take }, engine, members, null);
     round += 1;
@@ -79,7 +79,7 @@ describe("the previous reading used for comparison", () => {
     };
     const access = { node: () => node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
-    const engine = { settings: {}, probes: () => ({ count }) };
+    const engine = { settings: {}, reading: { probes: () => ({ count }) } };
     const members = [{ member: "m", node: "n1", settings: {} }];
     const before = await pollClusterMembers({ access, take }, engine, members, null);
     clock.set(-7_200_000);
@@ -116,7 +116,7 @@ describe("a reading without a value", () => {
       if (text.startsWith("fault")) throw new Error("a fault of the parser");
       return text;
     };
-    const engine = { settings: {}, probes: () => ({ count: { ...probes.count, everyMs, parse } }) };
+    const engine = { settings: {}, reading: { probes: () => ({ count: { ...probes.count, everyMs, parse } }) } };
     const seen: unknown[] = [];
     let before: Counted | null = null;
     for (const passMs of passes) {
@@ -192,7 +192,7 @@ it("repeats a request that got no response on every poll, unless the probe cache
   const take = createProbeRunner({ clock, wire: {} as never });
   const createProbe = (script: string) => ({ ask: { kind: "read", script }, parse: String, everyMs: 30_000 }) as const;
   const slowProbes = { count: createProbe("usual"), pulse: { ...createProbe("spared"), cachesFailure: true } } as const;
-  const engine = { settings: {}, probes: () => slowProbes };
+  const engine = { settings: {}, reading: { probes: () => slowProbes } };
   let before: Counts | null = null;
   for (const passMs of [0, 10_000, 21_000]) {
     clock.pass(passMs);
@@ -206,7 +206,10 @@ it("repeats a cached probe after a recovery only if recoveries change its value"
   let value = "before";
   const node = { node: "n1", read: () => Promise.resolve({ stdout: value }), state: () => ({ state: "idle" }) };
   const deps = { access: { node: () => node }, take: createProbeRunner({ clock, wire: {} as never }) };
-  const engine = { settings: {}, probes: () => ({ count, options: { ...count, isChangedByRecoveries: true } }) };
+  const engine = {
+    settings: {},
+    reading: { probes: () => ({ count, options: { ...count, isChangedByRecoveries: true } }) },
+  };
   const poll = (previous, recoveryPolledAt?: number) =>
     pollClusterMembers(deps, engine, [{ member: "m", node: "n1", settings: {} }], previous, "cycle", recoveryPolledAt);
   const listValues = ({ members }) => Object.values(members[0].readings).map(valueOf);

@@ -79,7 +79,7 @@ it("has a check for every engine that goes to the service and runs nothing on it
     one.open((engine) => {
       const required = Object.entries(engine.settings).filter(([, field]) => field.default === null);
       const settings = Object.fromEntries(required.map(([name, { kind }]) => [name, kind === "text" ? "x" : 1]));
-      const probes = engine.probes(buildMemberConfig(engine, { member: "m", node: "n", settings }));
+      const probes = engine.reading.probes(buildMemberConfig(engine, { member: "m", node: "n", settings }));
       return [engine.id, Object.values(buildLivenessProbes(probes)).map(({ ask }) => ask.kind)];
     }),
   );

@@ -73,11 +73,14 @@ function engineThatSees(isLost: () => boolean): AnyEngine {
   return createFakeEngine([]).open((engine) =>
     defineEngine({
       ...engine,
-      findings: {
-        "fake/Lost": {
-          level: "critical",
-          consequences: [],
-          find: () => (isLost() ? [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }] : []),
+      health: {
+        ...engine.health,
+        findings: {
+          "fake/Lost": {
+            level: "critical",
+            consequences: [],
+            find: () => (isLost() ? [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }] : []),
+          },
         },
       },
     }),

@@ -30,7 +30,7 @@ const pollIntervalMs = 5_000;
 
 /** Each probe keeps its rules for caching, and gets its recorded response. A series counts as one. */
 async function measureMember(engine, member) {
-  const own = Object.entries(engine.probes(buildMemberConfig(engine, member)));
+  const own = Object.entries(engine.reading.probes(buildMemberConfig(engine, member)));
   const probes = Object.fromEntries(
     own.map(([name, { series: _series, buildQuery: _build, condense: _condense, ...probe }]) => [
       name,

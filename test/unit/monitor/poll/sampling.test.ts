@@ -36,7 +36,10 @@ it.each([
   });
   const find = ([{ previous, readings }]) =>
     findDiskStall(previous?.threads, readings.threads) ? [{ evidence: ["threads"] }] : [];
-  const engine = { snapshot: (members) => members, health: [{ code: "fake/WritesStalled", level: "critical", find }] };
+  const engine = {
+    reading: { snapshot: (members) => members },
+    health: { rules: [{ code: "fake/WritesStalled", level: "critical", find }] },
+  };
   const cached = read();
   let cycle = 0;
   await sampleUntilSettled(engine, {
@@ -86,7 +89,7 @@ it.each([
     consistency: { witnesses: [] },
   });
   await sampleUntilSettled(
-    { snapshot: (members) => members, health: [rule] },
+    { reading: { snapshot: (members) => members }, health: { rules: [rule] } },
     {
       clock,
       pause: clock.pause,
@@ -104,7 +107,7 @@ it("waits for a server that has just started, until it is seen to restart", asyn
   const restarting = { level: "degraded", subject, kind: "start-failure" };
   let cycle = 0;
   await sampleUntilSettled(
-    { snapshot: () => null, health: [] },
+    { reading: { snapshot: () => null }, health: { rules: [] } },
     {
       clock,
       pause: clock.pause,
@@ -150,7 +153,7 @@ it.each([
       ...member,
       readings: { ...readings, server: { ...readings.server, value: { ...readings.server.value, ...change } } },
     }));
-    expect(engine.isSettledByOnePoll(engine.snapshot(members))).toBe(isSettled);
+    expect(engine.reading.isSettledByOnePoll(engine.reading.snapshot(members))).toBe(isSettled);
   }),
 );
 

@@ -29,7 +29,7 @@ function see(id, seconds) {
 function send(polls, { leaders = ["pg-1"], soundSinceMs = null, translator = codesOnly, ...known } = {}) {
   let memory = { ...emptyProblemMemory, leaders, soundSinceMs };
   const state = polls.reduce((before, assessment) => {
-    const causeRules = getCaseEngine(`${assessment.engine}/`).open(({ health }) => health);
+    const causeRules = getCaseEngine(`${assessment.engine}/`).open(({ health }) => health.rules);
     const poll = { assessment, causeRules, isUpstreamLost: false, heardLeader: null, staleAfter: () => 30_000 };
     const built = buildProblems(poll, { ...noCircumstances, ...known }, memory);
     memory = built.memory;

@@ -199,8 +199,8 @@ describe("the search for a backup", () => {
   function openSearch(readWork, ...polled) {
     const clock = createFakeClock();
     const engine = {
-      snapshot: () => null,
-      safety: { readWorkInFlight: (_snapshot, _part, lookUp) => [lookUp("a", { ask: {} })] },
+      reading: { snapshot: () => null },
+      recovery: { safety: { readWorkInFlight: (_snapshot, _part, lookUp) => [lookUp("a", { ask: {} })] } },
     };
     const search = createBackupSearch({
       ...{ clock, access: { node: () => readWork }, findLastReadings: () => (polled.length === 0 ? [] : polled[0]) },

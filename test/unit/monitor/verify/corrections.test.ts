@@ -8,7 +8,7 @@ import { correctInFile, formatPropertyLine, formatYamlLine } from "../../../../m
 import { addCorrection, correctByPlan } from "../../../../main/monitor/verify/correction";
 import { listDrift } from "../../../../main/monitor/verify/drift";
 
-const getRules = (engine: string) => engines.find(({ id }) => id === engine).open((one) => one.comparison().settings);
+const getRules = (engine: string) => engines.find(({ id }) => id === engine).open((one) => one.verify.settings);
 
 /** Server `a` leads. A value of `RUNNING>NEXT` also gives the file's, and an empty one is absent. Returns the advice and the steps of each entry. */
 async function advise(engine: string, setting: string, values: readonly string[], hasLeader = true) {

@@ -26,7 +26,7 @@ it.each(engines)("$id compares settings, and none that is secret or identifies a
 fs.azure.account.key.shop fs.s3a.secret.key env.java.opts.all server_id listen_addresses datadir advertised.listeners dfs.namenode.rpc-address.ns.nn1`.split(
       /\s/,
     );
-  const own = engine.open((opened) => opened.comparison!().settings);
+  const own = engine.open((opened) => opened.verify!.settings);
   expect([...selectComparedSettings(new Map([...names, "timeout"].map((name) => [name, "x"])), own).keys()]).toEqual([
     "timeout",
   ]);

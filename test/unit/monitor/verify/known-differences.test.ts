@@ -11,8 +11,8 @@ function describePlans(caseName: string, action: string, odd: string): readonly 
     { unit: "shop.orders", member: odd, peers, wasLeader: odd === "pg-1", lacksMajority: false, foundAt: 0 },
   ];
   return postgresql.open((engine) => {
-    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, caseName)), { data });
-    const recovery = engine.recoveries.find((one) => one.action === "postgresql/" + action)!;
+    const snapshot = attachKnownDifferences(engine.reading.snapshot(replayCase(engine, caseName)), { data });
+    const recovery = engine.recovery.actions.find((one) => one.action === "postgresql/" + action)!;
     return recovery.targets(snapshot).map(({ target }) => {
       const plan = recovery.plan(snapshot, target, {});
       const code = /verify\/([\w.]+)/.exec(JSON.stringify(plan))?.[1];
@@ -50,8 +50,8 @@ it.each([
     foundAt: 0,
   }));
   postgresql.open((engine) => {
-    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, "healthy")), { data });
-    expect(Math.min(...engine.tolerance(snapshot).map((one) => one.tolerates))).toBe(tolerates);
-    expect(engine.failureImpact(snapshot, new Set()).find(({ member }) => member === "pg-1").level).toBe(level);
+    const snapshot = attachKnownDifferences(engine.reading.snapshot(replayCase(engine, "healthy")), { data });
+    expect(Math.min(...engine.model.tolerance(snapshot).map((one) => one.tolerates))).toBe(tolerates);
+    expect(engine.model.failureImpact(snapshot, new Set()).find(({ member }) => member === "pg-1").level).toBe(level);
   });
 });

@@ -10,8 +10,10 @@ function describeRepair(id, caseName, difference, change = (member) => member) {
   const data = [{ unit: "t", peers: ["other"], wasLeader: false, lacksMajority: false, foundAt: 0, ...difference }];
   return getCaseEngine(`${id}/${caseName}`).open((engine) => {
     const members = replayCase(engine, caseName).map(change);
-    const snapshot = (read) => attachKnownDifferences(engine.snapshot(read), { data });
-    const [{ plan, advice }] = listRepairs(assessMembers({ ...engine, snapshot }, id, members));
+    const snapshot = (read) => attachKnownDifferences(engine.reading.snapshot(read), { data });
+    const [{ plan, advice }] = listRepairs(
+      assessMembers({ ...engine, reading: { ...engine.reading, snapshot } }, id, members),
+    );
     return plan === null ? advice.at(-1).code : `${plan.action} ${plan.target}`;
   });
 }
@@ -28,7 +30,7 @@ it.each([
 
 it("repairs the Cassandra keyspace that differs", () => {
   const { keyspaces, ringMembers } = getCaseEngine("cassandra/healthy").open((engine) =>
-    engine.snapshot(replayCase(engine, "healthy")),
+    engine.reading.snapshot(replayCase(engine, "healthy")),
   );
   const unit = keyspaces.findLast(({ isOwn }) => !isOwn).name;
   expect(describeRepair("cassandra", "healthy", { member: ringMembers[0].node.member, unit })).toBe(

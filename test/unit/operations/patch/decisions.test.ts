@@ -185,10 +185,12 @@ describe("what a patch reads from an engine", () => {
   };
   const createEngine = (trait, targets, steps = []) => ({
     traits: { hung: ["hung"], leads: ["leads"] },
-    members: () => Object.entries(roles).map(([member, role]) => ({ member, node: member, role })),
-    recoveries: [
-      { action: "act", traits: [trait], blockers: () => [], targets: () => targets, plan: () => ({ steps }) },
-    ],
+    views: { members: () => Object.entries(roles).map(([member, role]) => ({ member, node: member, role })) },
+    recovery: {
+      actions: [
+        { action: "act", traits: [trait], blockers: () => [], targets: () => targets, plan: () => ({ steps }) },
+      ],
+    },
   });
   const ofA = { replacedLeader: "a" };
 
@@ -232,9 +234,11 @@ describe("a server whose command or boot may have changed it", () => {
   function judge(role, holds, startFacts = null, change = {}) {
     const engine = {
       traits: { stopped: ["stopped"] },
-      members: () => [{ member: "a", node: "a", role: { state: "known", value: role } }],
-      evaluateCondition: (_snapshot, { code }) => (holds.includes(code) ? null : say("not-so")),
-      safety: { describeStart: () => startFacts },
+      views: { members: () => [{ member: "a", node: "a", role: { state: "known", value: role } }] },
+      recovery: {
+        evaluateCondition: (_snapshot, { code }) => (holds.includes(code) ? null : say("not-so")),
+        safety: { describeStart: () => startFacts },
+      },
     };
     const half = { member: "a", start: { ...start, ...change }, afterStart: [] };
     const { steps, blockers = [] } = composeStart([half]).plan(engine, null);

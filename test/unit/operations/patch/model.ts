@@ -71,56 +71,62 @@ const traits = { "fake/role.primary": ["leads"], "fake/role.stopped": ["stopped"
 const anyEngine = defineEngine({
   ...emptyEngineDefaults,
   traits,
-  members: listMembers,
-  listReplicaPositions: ({ leader, behind }) =>
-    names.map((member) => describeReplicaOffset({ member, source: leader }, 1, behind.includes(member) ? 0 : 1)),
-  recoveries: [
-    buildAction(
-      "fake/restart",
-      ["start"],
-      () => names.map((target) => ({ target, blockers: [] })),
-      (member) => [
-        buildStep("stop", member, "stopped", { stops: member }),
-        buildStep("start", member, "runs", { starts: member }),
-      ],
-    ),
-    buildAction(
-      "fake/rolling-restart",
-      [],
-      () => [{ target: "all", blockers: [] }],
-      () => ["c", "b"].flatMap(buildTurn),
-    ),
-    buildAction(
-      "fake/drain",
-      ["drain"],
-      ({ workers }) => workers.map((target) => ({ target, blockers: [] })),
-      (member) => [buildStep("drain", member, "drained")],
-    ),
-    buildAction(
-      "fake/end-drain",
-      ["ends-drain"],
-      ({ drained }) => drained.map((target) => ({ target, blockers: [] })),
-      (member) => [buildStep("admit", member, "admitted"), buildStep("start", member, "runs", { starts: member })],
-    ),
-    buildAction(
-      "fake/switchover",
-      ["switchover"],
-      ({ leader, stopped }) =>
-        names
-          .filter((one) => one !== leader && !stopped.includes(one))
-          .map((target) => ({ target, blockers: [], replacedLeader: leader })),
-      (member) => [buildStep("move", member, "leads")],
-    ),
-  ],
-  evaluateCondition: ({ leader, stopped, drained }, { code, facts: { member } }) => {
-    const states = {
-      "fake/leads": leader === member,
-      "fake/stopped": stopped.includes(member),
-      "fake/drained": drained.includes(member),
-      "fake/admitted": !drained.includes(member),
-      "fake/runs": !stopped.includes(member),
-    };
-    return states[code] ? null : createMessage("fake/not-so", { member });
+  model: {
+    ...emptyEngineDefaults.model,
+    listReplicaPositions: ({ leader, behind }) =>
+      names.map((member) => describeReplicaOffset({ member, source: leader }, 1, behind.includes(member) ? 0 : 1)),
+  },
+  views: { ...emptyEngineDefaults.views, members: listMembers },
+  recovery: {
+    ...emptyEngineDefaults.recovery,
+    actions: [
+      buildAction(
+        "fake/restart",
+        ["start"],
+        () => names.map((target) => ({ target, blockers: [] })),
+        (member) => [
+          buildStep("stop", member, "stopped", { stops: member }),
+          buildStep("start", member, "runs", { starts: member }),
+        ],
+      ),
+      buildAction(
+        "fake/rolling-restart",
+        [],
+        () => [{ target: "all", blockers: [] }],
+        () => ["c", "b"].flatMap(buildTurn),
+      ),
+      buildAction(
+        "fake/drain",
+        ["drain"],
+        ({ workers }) => workers.map((target) => ({ target, blockers: [] })),
+        (member) => [buildStep("drain", member, "drained")],
+      ),
+      buildAction(
+        "fake/end-drain",
+        ["ends-drain"],
+        ({ drained }) => drained.map((target) => ({ target, blockers: [] })),
+        (member) => [buildStep("admit", member, "admitted"), buildStep("start", member, "runs", { starts: member })],
+      ),
+      buildAction(
+        "fake/switchover",
+        ["switchover"],
+        ({ leader, stopped }) =>
+          names
+            .filter((one) => one !== leader && !stopped.includes(one))
+            .map((target) => ({ target, blockers: [], replacedLeader: leader })),
+        (member) => [buildStep("move", member, "leads")],
+      ),
+    ],
+    evaluateCondition: ({ leader, stopped, drained }, { code, facts: { member } }) => {
+      const states = {
+        "fake/leads": leader === member,
+        "fake/stopped": stopped.includes(member),
+        "fake/drained": drained.includes(member),
+        "fake/admitted": !drained.includes(member),
+        "fake/runs": !stopped.includes(member),
+      };
+      return states[code] ? null : createMessage("fake/not-so", { member });
+    },
   },
 });
 

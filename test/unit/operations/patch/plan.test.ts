@@ -69,8 +69,8 @@ describe("a patch plan", () => {
 
   it("restarts a primary whose clients would not follow only if its outage is accepted", async () => {
     const seen = observe("postgresql");
-    const describeClients = () => ({ kind: "fixed", address: "pg-1:5432", leader: "pg-1" });
-    const fixed = { ...seen, engine: { ...seen.engine, describeClients } };
+    const describePath = () => ({ kind: "fixed", address: "pg-1:5432", leader: "pg-1" });
+    const fixed = { ...seen, engine: { ...seen.engine, clients: { ...seen.engine.clients, describePath } } };
     const [leftOut, ...others] = (await planRecordedPatch([fixed])).plan.leftOut;
     expect([leftOut.node, leftOut.canInclude, others]).toEqual(["pg-1", true, []]);
     expect(listCodes(leftOut.reasons)).toContain("patch/address-fixed");

@@ -46,8 +46,13 @@ const cluster = createCluster("c", "a", "b");
 /** `answer` gives a host's output, or null if it is silent. A snapshot is the servers' version. */
 function createDeps(answer, change = {}) {
   const engine = {
-    ...{ traits: {}, recoveries: [], snapshot: () => "14", members: () => [] },
-    versions: { reported: (version) => ["a", "b"].map((member) => ({ member, product: member, version })) },
+    reading: {
+      snapshot: () => "14",
+      versions: { reported: (version) => ["a", "b"].map((member) => ({ member, product: member, version })) },
+    },
+    traits: {},
+    views: { members: () => [] },
+    recovery: { actions: [] },
   };
   const polled = cluster.members.map((memberConfig) => ({ memberConfig, reachability: { state: "reachable" } }));
   const nodes = ["a", "b", "lost"].map((node) => ({

@@ -47,7 +47,7 @@ const killMembers = (count: number): Assessment => {
 const [healthy, oneDown, twoDown, stopped] = [killMembers(0), killMembers(1), killMembers(2), killMembers(3)];
 
 const stoppable = engines.filter((engine) =>
-  engine.open(({ recoveries }) => recoveries.some(({ traits }) => traits?.includes("cluster-stop"))),
+  engine.open(({ recovery }) => recovery.actions.some(({ traits }) => traits?.includes("cluster-stop"))),
 );
 
 it.each(stoppable.map((engine) => [engine.id, engine] as const))(

@@ -35,7 +35,7 @@ const withDryRun =
 const warn = (consequence) => [createWarning("recovery/warning.restores", [consequence])];
 
 it.each([hostMonitoringEngine, ...engines])("every rule of $id has a declaration", (engine) => {
-  const undeclared = engine.open(({ health, consequences }) => health.filter(({ code }) => !(code in consequences)));
+  const undeclared = engine.open(({ health }) => health.rules.filter(({ code }) => !(code in health.consequences)));
   expect(undeclared.map(({ code }) => code)).toEqual([]);
 });
 

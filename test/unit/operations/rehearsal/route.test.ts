@@ -8,7 +8,7 @@ function open(id: string, name: string, alter = (member) => member) {
   return engines
     .find((one) => one.id === id)
     .open((engine) => {
-      const snapshot = engine.snapshot(replayCase(engine, name).map(alter));
+      const snapshot = engine.reading.snapshot(replayCase(engine, name).map(alter));
       return { engine, snapshot, route: chooseRoute(engine, snapshot) };
     });
 }
@@ -63,7 +63,7 @@ describe("the route of a rehearsal", () => {
   it("steers Sentinel's election with a temporary priority", () => {
     const { engine, snapshot, route } = open("redis-sentinel", "healthy", withPriority(100));
     const wanted = route.successors.at(-1);
-    const { steps } = engine.recoveries
+    const { steps } = engine.recovery.actions
       .find(({ action }) => action === route.action)
       .plan(snapshot, route.target, { [preferredSuccessorOption]: wanted });
 

@@ -83,18 +83,21 @@ function createModel() {
   const engine = defineEngine({
     ...emptyEngineDefaults,
     traits: { "fake/role.primary": ["leads"] },
-    members: listMembers,
-    recoveries: [
-      switchover,
-      {
-        ...switchover,
-        action: "fake/repair",
-        traits: [],
-        blockers: () => [],
-        targets: () => [{ target: "b", blockers: [] }],
-      },
-    ],
-    evaluateCondition: ({ leader }, { facts }) => (leader === facts.member ? null : createMessage("fake/other")),
+    views: { ...emptyEngineDefaults.views, members: listMembers },
+    recovery: {
+      ...emptyEngineDefaults.recovery,
+      actions: [
+        switchover,
+        {
+          ...switchover,
+          action: "fake/repair",
+          traits: [],
+          blockers: () => [],
+          targets: () => [{ target: "b", blockers: [] }],
+        },
+      ],
+      evaluateCondition: ({ leader }, { facts }) => (leader === facts.member ? null : createMessage("fake/other")),
+    },
   });
   const clock = createFakeClock();
   const sent: string[] = [];

@@ -70,6 +70,6 @@ it.each([
   [1, "served"],
 ])("the clients of a primary with %d semi-synchronous replicas are %s", (count, expected) => {
   const edit = (raw) => raw.replace(/(?<="Rpl_semi_sync_master_clients","Value":")\d+/, count);
-  const judge = (engine) => judgeClients(engine, engine.snapshot(replayCase(engine, "healthy", edit)), ["ma1"]);
+  const judge = (engine) => judgeClients(engine, engine.reading.snapshot(replayCase(engine, "healthy", edit)), ["ma1"]);
   expect(findEngineById("mysql").open(judge)).toBe(expected);
 });

@@ -94,20 +94,24 @@ function recovery(action: string, stepsTo: (target: string) => readonly Step[]) 
 
 const engine: AnyEngine = defineEngine<SettingFields, Probes, ObservedServers>({
   ...emptyEngineDefaults,
-  evaluateCondition: createConditionEvaluator<ObservedServers>({
-    "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : createMessage("fake/other")),
-    // As in PostgreSQL, a promotion must read all servers, but a rollback needs only those whose hosts are not lost.
-    "fake/no-other": (now) =>
-      hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : createMessage("fake/other"),
-    "fake/no-other-in-reach": (now) =>
-      hosts.some((host) => now[host] === "primary" || now[host] === null) ? createMessage("fake/other") : null,
-    "fake/another": (now) => (now["h2"] === "primary" || now["h3"] === "primary" ? null : createMessage("fake/other")),
-    "fake/no-primary": (now) => (Object.values(now).includes("primary") ? createMessage("fake/other") : null),
-  }),
-  recoveries: [
-    recovery("fake/switchover", (target) => [switchover, promote(target, { rollsBackOnFailure: true })]),
-    recovery("fake/failover", (target) => [promote(target, { preconditions: [is("h1", "stopped"), noOther] })]),
-  ],
+  recovery: {
+    ...emptyEngineDefaults.recovery,
+    actions: [
+      recovery("fake/switchover", (target) => [switchover, promote(target, { rollsBackOnFailure: true })]),
+      recovery("fake/failover", (target) => [promote(target, { preconditions: [is("h1", "stopped"), noOther] })]),
+    ],
+    evaluateCondition: createConditionEvaluator<ObservedServers>({
+      "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : createMessage("fake/other")),
+      // As in PostgreSQL, a promotion must read all servers, but a rollback needs only those whose hosts are not lost.
+      "fake/no-other": (now) =>
+        hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : createMessage("fake/other"),
+      "fake/no-other-in-reach": (now) =>
+        hosts.some((host) => now[host] === "primary" || now[host] === null) ? createMessage("fake/other") : null,
+      "fake/another": (now) =>
+        now["h2"] === "primary" || now["h3"] === "primary" ? null : createMessage("fake/other"),
+      "fake/no-primary": (now) => (Object.values(now).includes("primary") ? createMessage("fake/other") : null),
+    }),
+  },
 });
 
 interface Host extends SimulatedHost {

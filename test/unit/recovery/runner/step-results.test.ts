@@ -19,25 +19,31 @@ function createYieldingHarness(extraArgument = "<value>", extras = {}) {
       ? { problem: createMessage("fake/failed") }
       : { value: output, description: createMessage("fake/got", { output }) };
   };
-  harness.engine.open(({ recoveries: [recovery] }) => {
-    const plan = recovery.plan.bind(recovery);
-    recovery.plan = (...given) => {
-      const planned = plan(...given);
-      const [first, second] = planned.steps;
-      const command = { argv: [...second.effect.command.argv, extraArgument] };
-      return {
-        ...planned,
-        steps: [
-          { ...first, effect: { ...first.effect, readResult, yields: "<value>" } },
-          {
-            ...second,
-            title: createMessage("fake/use", { used: "<value>" }),
-            effect: { kind: "run", command, ...extras },
-          },
-        ],
+  harness.engine.open(
+    ({
+      recovery: {
+        actions: [recovery],
+      },
+    }) => {
+      const plan = recovery.plan.bind(recovery);
+      recovery.plan = (...given) => {
+        const planned = plan(...given);
+        const [first, second] = planned.steps;
+        const command = { argv: [...second.effect.command.argv, extraArgument] };
+        return {
+          ...planned,
+          steps: [
+            { ...first, effect: { ...first.effect, readResult, yields: "<value>" } },
+            {
+              ...second,
+              title: createMessage("fake/use", { used: "<value>" }),
+              effect: { kind: "run", command, ...extras },
+            },
+          ],
+        };
       };
-    };
-  });
+    },
+  );
   harness.service.output = "/path/$&";
   return harness;
 }

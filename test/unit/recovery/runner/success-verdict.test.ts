@@ -10,7 +10,7 @@ import { replayCase } from "../../../../tools/record/case";
 const describeAfter = (engineId, name) =>
   engines
     .find(({ id }) => id === engineId)
-    .open((engine) => describeSuccessfulRun(engine.health, engine.snapshot(replayCase(engine, name))));
+    .open((engine) => describeSuccessfulRun(engine.health.rules, engine.reading.snapshot(replayCase(engine, name))));
 
 it.each(engines.map(({ id }) => id))("a run that leaves %s healthy is verified", (id) => {
   const verdict = describeAfter(id, "healthy");

@@ -29,35 +29,38 @@ type Primaries = Readonly<Record<string, boolean | undefined>>;
 /** A fake engine that promotes a standby in two steps, provided that no primary is seen and every standby was read. */
 const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
   ...emptyEngineDefaults,
-  evaluateCondition: createConditionEvaluator<Primaries>({
-    "fake/none": (now) => (["h2", "h3"].every((host) => now[host] === false) ? null : createMessage("fake/other")),
-    "fake/is-primary": (now, { host }) => (now[String(host)] === true ? null : createMessage("fake/other")),
-  }),
-  recoveries: [
-    {
-      action: failover,
-      baseEffect: "change",
-      answers: [],
-      verifyWithinMs: 5_000,
-      blockers: () => [],
-      targets: () => ["h2", "h3"].map((target) => ({ target, blockers: [] })),
-      plan: (_now, target) => ({
-        steps: ["prepare", "promote"].map((what): Step => ({
-          title: createMessage("fake/turn-on"),
-          node: target,
-          effect: { kind: "run", command: { argv: [what, target] } },
-          changes: what === "promote",
-          deadlineMs: 5_000,
-          preconditions: [createMessage("fake/none")],
-          postconditions: what === "promote" ? [createMessage("fake/is-primary", { host: target })] : [],
-          undo: { kind: "none", reason: createMessage("fake/undo-none") },
-        })),
-        warnings: [],
-        assumptions: [createMessage("fake/none")],
-        goal: [createMessage("fake/is-primary", { host: target })],
-      }),
-    },
-  ],
+  recovery: {
+    ...emptyEngineDefaults.recovery,
+    actions: [
+      {
+        action: failover,
+        baseEffect: "change",
+        answers: [],
+        verifyWithinMs: 5_000,
+        blockers: () => [],
+        targets: () => ["h2", "h3"].map((target) => ({ target, blockers: [] })),
+        plan: (_now, target) => ({
+          steps: ["prepare", "promote"].map((what): Step => ({
+            title: createMessage("fake/turn-on"),
+            node: target,
+            effect: { kind: "run", command: { argv: [what, target] } },
+            changes: what === "promote",
+            deadlineMs: 5_000,
+            preconditions: [createMessage("fake/none")],
+            postconditions: what === "promote" ? [createMessage("fake/is-primary", { host: target })] : [],
+            undo: { kind: "none", reason: createMessage("fake/undo-none") },
+          })),
+          warnings: [],
+          assumptions: [createMessage("fake/none")],
+          goal: [createMessage("fake/is-primary", { host: target })],
+        }),
+      },
+    ],
+    evaluateCondition: createConditionEvaluator<Primaries>({
+      "fake/none": (now) => (["h2", "h3"].every((host) => now[host] === false) ? null : createMessage("fake/other")),
+      "fake/is-primary": (now, { host }) => (now[String(host)] === true ? null : createMessage("fake/other")),
+    }),
+  },
 });
 
 const cluster = buildRaceCluster(hosts);

@@ -1,6 +1,6 @@
 // Who leads, may still lead, or led last: the facts for the rules on replacing and fencing a master.
 import { createMessage } from "../../../../../contract/i18n/message";
-import type { EngineMemory } from "../../../api/engine";
+import type { EngineMemory } from "../../../api/parts/reading";
 import { formatAddress } from "../../server/model/address";
 import { getReplicaState, getReplicationInfo, getServerInfo } from "../../server/model/server";
 import { describePossibleLeader } from "../../server/recovery/takeover/demotion";

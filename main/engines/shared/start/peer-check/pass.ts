@@ -2,18 +2,17 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import { hasRoleTrait } from "../../../../../contract/logic/traits";
 import type { TraitTable } from "../../../../../contract/model/traits";
-import type { EngineMember } from "../../../api/member";
+import type { EngineRecovery } from "../../../api/parts/recovery";
+import type { EngineViews } from "../../../api/parts/views";
 import type { PlanLookup, RecoveryAction, Step } from "../../../api/recovery";
-import type { EngineSafetyFacts } from "../../../api/safety";
 import { addRoleTraits } from "../../../api/traits";
 import { createInstalledCheckProbe, findSystemUnit } from "./installed";
 import { startCheckDirectory, writePassScript } from "./script";
 
 interface CheckedEngine<S> {
   readonly traits: TraitTable;
-  readonly recoveries: readonly RecoveryAction<S>[];
-  readonly safety?: EngineSafetyFacts<S>;
-  members(snapshot: S): readonly EngineMember[];
+  readonly views: EngineViews<S>;
+  readonly recovery: EngineRecovery<S>;
 }
 
 /**
@@ -21,8 +20,8 @@ interface CheckedEngine<S> {
  * still refuses if a peer has taken over.
  */
 export function addStartCheckPasses<S>(engine: CheckedEngine<S>): readonly RecoveryAction<S>[] {
-  if (!engine.recoveries.some(({ traits }) => traits?.includes("start-check"))) return engine.recoveries;
-  return engine.recoveries.map((recovery) => ({
+  if (!engine.recovery.actions.some(({ traits }) => traits?.includes("start-check"))) return engine.recovery.actions;
+  return engine.recovery.actions.map((recovery) => ({
     ...recovery,
     plan: (snapshot, target, options, lookUp) => {
       const plan = recovery.plan(snapshot, target, options, lookUp);
@@ -74,10 +73,11 @@ function findStartingLeader<S>(
   { node, starts }: Step,
   lookUp: PlanLookup,
 ): string | undefined {
-  const members = engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
+  const members = engine.views.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
   const started = members.filter((one) => (starts === undefined ? one.node === node : one.member === starts));
   const leaders = members.filter((one) => hasRoleTrait(one, "leads"));
   if (leaders.length > 0) return leaders.every((one) => started.includes(one)) ? leaders[0]?.member : undefined;
-  return started.find(({ member }) => engine.safety?.describeStart(snapshot, member, lookUp)?.role.kind !== "follower")
-    ?.member;
+  return started.find(
+    ({ member }) => engine.recovery.safety?.describeStart(snapshot, member, lookUp)?.role.kind !== "follower",
+  )?.member;
 }

@@ -49,7 +49,7 @@ it("accepts quorum only as a synchronous mode", () => {
 });
 
 it("can switch synchronous mode off, or roll back switching it on, while no replica is synchronous", () => {
-  const off = engine.snapshot(replayCase(engine, "healthy"));
+  const off = engine.reading.snapshot(replayCase(engine, "healthy"));
   const on = { ...off, settings: { ...off.settings, isSynchronous: true } };
   const listUnmet = (snapshot, conditions) =>
     conditions.flatMap(({ code, facts }) => patroniConditionChecks[code](snapshot, facts)?.code ?? []);

@@ -15,7 +15,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
-const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
+const parts = { id: "patroni", settings: patroniSettings, reading: { probes: createPatroniProbes } };
 /**
  * The recording of the healthy cluster. The tests modify it to simulate states that the lab cannot produce on demand.
  */

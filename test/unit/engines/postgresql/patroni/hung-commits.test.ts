@@ -16,10 +16,10 @@ function findHungCommits(before, now, { apartMs = 5_000, sqlCount = null } = {})
       });
     const earlier = poll(before, 0);
     const members = poll(now, apartMs).map((member, at) => ({ ...member, previous: earlier[at].readings }));
-    const leader = engine.snapshot(members).members.find(({ memberState }) => memberState.kind === "leader");
-    const rule = engine.health.find(({ code }) => code === "patroni/CommitsWaiting");
+    const leader = engine.reading.snapshot(members).members.find(({ memberState }) => memberState.kind === "leader");
+    const rule = engine.health.rules.find(({ code }) => code === "patroni/CommitsWaiting");
     return rule
-      .find(engine.snapshot(members))
+      .find(engine.reading.snapshot(members))
       .filter(({ facts }) => facts.member === leader.member)
       .map(({ facts }) => facts.waiting);
   });

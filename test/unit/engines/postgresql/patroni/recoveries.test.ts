@@ -32,7 +32,7 @@ const switchoverAction = enforceSafetyRules(patroniSafety, switchoverDefinition)
 
 type Members = readonly MemberProbeResults<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
-const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
+const parts = { id: "patroni", settings: patroniSettings, reading: { probes: createPatroniProbes } };
 /** Loads a recording. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string, alter?: ResponseModifier): Members =>
   replayCase(

@@ -15,9 +15,11 @@ import { replayCase } from "../../../../../tools/record/case";
 function planRequestBody(state) {
   return patroni.open((engine) => {
     const members = replayCase(engine, "server-not-running", (raw) => raw.replaceAll("start failed", state));
-    const snapshot = engine.snapshot(members);
+    const snapshot = engine.reading.snapshot(members);
     const { member } = snapshot.members.find(({ memberState }) => memberState.kind === "serverless");
-    const { steps } = engine.recoveries.find(({ action }) => action === "patroni/reinitialize").plan(snapshot, member);
+    const { steps } = engine.recovery.actions
+      .find(({ action }) => action === "patroni/reinitialize")
+      .plan(snapshot, member);
     return JSON.stringify(steps[0].effect);
   });
 }

@@ -8,7 +8,7 @@ import type { UntypedValue } from "../../../../support/field-cases";
 
 const engine: UntypedValue = patroni.open((opened) => opened);
 const healthy: UntypedValue[] = [...replayCase(engine, "healthy")];
-const { members } = engine.snapshot(healthy);
+const { members } = engine.reading.snapshot(healthy);
 const leader = members.find(({ memberState }) => memberState.kind === "leader");
 const replica = members.find(({ memberState }) => memberState.kind === "replica");
 
@@ -23,7 +23,7 @@ function buildSnapshot(now, before = now) {
       ]),
     ),
   });
-  return engine.snapshot(
+  return engine.reading.snapshot(
     healthy.map((one) => ({
       ...one,
       readings: apply(one.readings, now[one.memberConfig.member]),
@@ -33,7 +33,7 @@ function buildSnapshot(now, before = now) {
 }
 
 const detect = (name, snapshot) =>
-  engine.health
+  engine.health.rules
     .find(({ code }) => code === `patroni/${name}`)
     .find(snapshot)
     .map(({ facts }) => facts);
@@ -72,7 +72,7 @@ it("does not count a silent replica as a successor", () => {
       [leader.member]: { server: { busyPids: [], isInRecovery: false, flushBytes } },
       [replica.member]: { server: { busyPids: [], isInRecovery: true, receiverIdleMs } },
     });
-    return engine.tolerance(snapshot)[0].tolerates;
+    return engine.model.tolerance(snapshot)[0].tolerates;
   };
   expect([countSuccessors(2_000), countSuccessors(12_000)]).toEqual([2, 1]);
 });
@@ -84,7 +84,7 @@ it("names the unlogged tables, and the logical slots that the new leader lacks",
     [replica.member]: { unlogged: ["shop"], slots: [slot("permanent")] },
   });
   const listWarnings = (name) =>
-    engine.recoveries.find(({ action }) => action === `patroni/${name}`).plan(snapshot, replica.member).warnings;
+    engine.recovery.actions.find(({ action }) => action === `patroni/${name}`).plan(snapshot, replica.member).warnings;
   expect(listWarnings("switchover")).toContainEqual(
     expect.objectContaining({
       code: "patroni/warning.logical-slots-stay",
@@ -97,7 +97,7 @@ it("names the unlogged tables, and the logical slots that the new leader lacks",
 
 it("refuses a switchover to a replica that receives nothing, or that commits are waiting for", () => {
   const listBlockers = (snapshot) =>
-    engine.recoveries
+    engine.recovery.actions
       .find(({ action }) => action === "patroni/switchover")
       .targets(snapshot)
       .find(({ target }) => target === replica.member)
@@ -125,7 +125,7 @@ it("refuses a switchover to a replica that receives nothing, or that commits are
 
 it("sends a switchover only after the replica has received a position that was read during the run", () => {
   const planSteps = (snapshot) =>
-    engine.recoveries.find(({ action }) => action === "patroni/switchover").plan(snapshot, replica.member).steps;
+    engine.recovery.actions.find(({ action }) => action === "patroni/switchover").plan(snapshot, replica.member).steps;
   const acknowledging = (...positions) =>
     buildSnapshot({
       [leader.member]: { server: { busyPids: [], isInRecovery: false, acknowledgedBytes: new Map(positions) } },

@@ -5,7 +5,7 @@ import { replayCase } from "../../../../../tools/record/case";
 import { assessAltered } from "../../../../support/altered";
 import { createServer, diagnoseFinding } from "../../../../support/inquiry";
 
-const snapshot = postgresql.open((engine) => engine.snapshot(replayCase(engine, "healthy")));
+const snapshot = postgresql.open((engine) => engine.reading.snapshot(replayCase(engine, "healthy")));
 const { member } = snapshot.servers.find(({ memberState }) => memberState.kind === "standby");
 const refusal =
   'FATAL:  could not connect to the primary server: connection to server at "10.0.0.1", port 5432 failed:';

@@ -31,9 +31,11 @@ it("reports hanging commits if a connected synchronous standby confirms nothing 
   };
   const found = postgresql.open((opened) => {
     const members = replayCase(opened, "healthy", alter);
-    const rule = opened.health.find(({ code }) => code === "postgresql/CommitsHang");
+    const rule = opened.health.rules.find(({ code }) => code === "postgresql/CommitsHang");
     const seenTwice = members.map((one) => ({ ...one, previous: one.readings }));
-    return [members, seenTwice].map((polls) => rule?.find(opened.snapshot(polls)).map(({ facts }) => facts["waiting"]));
+    return [members, seenTwice].map((polls) =>
+      rule?.find(opened.reading.snapshot(polls)).map(({ facts }) => facts["waiting"]),
+    );
   });
   expect(found).toEqual([[], [30]]);
 });

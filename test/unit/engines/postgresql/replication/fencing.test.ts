@@ -34,7 +34,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Member = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
 /** p2 is the old primary and is stopped. */
 const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,

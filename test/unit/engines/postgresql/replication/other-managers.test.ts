@@ -22,7 +22,7 @@ import {
 } from "../../../../../main/engines/postgresql/replication/snapshot";
 import { replayCase } from "../../../../../tools/record/case";
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
 /** Simulates these HA tools on pg-3. Null means that the host hides other users' processes. */
 const managedBy = (name: string, managers: readonly string[] | null): PostgresClusterSnapshot => {
   const members: readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[] = replayCase(

@@ -45,7 +45,7 @@ const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefiniti
 
 type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
 /** Loads a recording of real servers. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);

@@ -41,7 +41,7 @@ const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefiniti
 
 type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 
-const engine = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+const engine = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
 const load = (name: string): Members =>
   replayCase(engine as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 const [healthy, killed] = [load("healthy"), load("primary-killed")] as const;

@@ -30,7 +30,7 @@ type Member = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 type Members = readonly Member[];
 type Read = Member["readings"];
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, reading: { probes: createPostgresqlProbes } };
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 

@@ -5,7 +5,7 @@ import { openEngine } from "../../redis/support";
 
 it("a stopped standby does not block the failover from a primary whose host is lost", () => {
   const engine = openEngine("postgresql");
-  const load = (name) => engine.snapshot(replayCase(engine, name));
+  const load = (name) => engine.reading.snapshot(replayCase(engine, name));
   const stopped = load("standby-stopped").servers.find(({ memberState }) => memberState.kind === "stopped");
   const lost = load("primary-host-gone");
   const servers = [...lost.servers.slice(0, 2), { ...stopped, member: lost.servers[2].member }];

@@ -58,7 +58,7 @@ it("takes two members for one server only if they started in the same microsecon
         const readings = { ...standby.readings, state: { ...state, value: { ...state.value, startMicroseconds } } };
         return { ...standby, readings, memberConfig: { ...standby.memberConfig, member, node: member } };
       };
-      return engine.snapshot([primary, startAt("pg-2", 6_031_002), startAt("pg-3", startMicroseconds)]).aliases;
+      return engine.reading.snapshot([primary, startAt("pg-2", 6_031_002), startAt("pg-3", startMicroseconds)]).aliases;
     });
   expect([listAliases(6_031_002), listAliases(6_031_003)]).toEqual([
     [{ member: "pg-3", node: "pg-3", of: "pg-2" }],

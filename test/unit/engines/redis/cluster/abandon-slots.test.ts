@@ -14,7 +14,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 

@@ -5,7 +5,7 @@ import { redisClusterSettings } from "../../../../../main/engines/redis/cluster/
 import { buildRedisClusterSnapshot } from "../../../../../main/engines/redis/cluster/snapshot";
 import { replayCase } from "../../../../../tools/record/case";
 
-const engine = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+const engine = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
 
 /** Gives the three recorded masters these numbers of slots and mebibytes, and returns the advised rebalances. */
 function listAdvice(slotCounts, mebibytes) {

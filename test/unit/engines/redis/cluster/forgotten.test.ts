@@ -15,9 +15,9 @@ const forget = (forgotten, id) => (raw, probe, member) =>
 
 const plan = (name, alter, action, target) =>
   redisClusterEngine.open((engine) =>
-    engine.recoveries
+    engine.recovery.actions
       .find((one) => one.action === action)
-      .plan(engine.snapshot(replayCase(engine, name, alter)), target),
+      .plan(engine.reading.snapshot(replayCase(engine, name, alter)), target),
   );
 
 it("reports a running node that the others have forgotten, and introduces it to each of them", () => {

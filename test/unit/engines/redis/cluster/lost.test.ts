@@ -18,7 +18,7 @@ type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClu
 
 const restartNodeAction = findRecovery("redis-cluster/restart-node");
 const startNodeAction = findRecovery("redis-cluster/start-node");
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, reading: { probes: createRedisClusterProbes } };
 /** The recording of a killed master whose host shows no process. The tests change how the other nodes see it. */
 const killed: Members = replayCase(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,

@@ -18,7 +18,7 @@ it.each([
       const requiresLogin = { kind: "value", value: one.memberConfig.member === locked, evidence };
       return { ...one, readings: { ...one.readings, requiresLogin } };
     });
-    return action.blockers(engine.snapshot(members));
+    return action.blockers(engine.reading.snapshot(members));
   };
   expect(listBlockers(null)).toEqual([]);
   expect(listBlockers("r6")).toMatchObject([

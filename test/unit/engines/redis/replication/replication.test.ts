@@ -9,9 +9,9 @@ const id = "redis-replication";
 
 function plan(name: string, action: string, target: string, alter?: ResponseModifier) {
   return redisReplicationEngine.open((engine) =>
-    engine.recoveries
+    engine.recovery.actions
       .find((recovery) => recovery.action === `${id}/${action}`)!
-      .plan(engine.snapshot(replayCase(engine, name, alter)), target),
+      .plan(engine.reading.snapshot(replayCase(engine, name, alter)), target),
   );
 }
 
@@ -91,8 +91,8 @@ describe("a failover", () => {
         const failed = { kind: "failed", reason: { code, facts: {} }, evidence: readings.config.evidence };
         return { ...member, readings: { ...readings, config: failed, rootConfig: readings.config } };
       });
-      const failover = engine.recoveries.find(({ action }) => action === `${id}/failover`)!;
-      return failover.plan(engine.snapshot(members), findCandidate());
+      const failover = engine.recovery.actions.find(({ action }) => action === `${id}/failover`)!;
+      return failover.plan(engine.reading.snapshot(members), findCandidate());
     });
     const edits = steps.filter(({ title }) => title.code.startsWith(`${id}/step.save`));
     expect(edits.map(({ effect }) => effect.command.runAs)).toEqual([account, account, account]);

@@ -20,7 +20,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Member = MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>;
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
 /** The master was just killed. The replication links are down, and the sentinels have not yet marked it as down. */
 const killed: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,

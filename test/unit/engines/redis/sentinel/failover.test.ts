@@ -20,7 +20,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
 /**
  * Loads a recording of real sentinels. The tests modify it to simulate states that the lab cannot produce on demand.
  */

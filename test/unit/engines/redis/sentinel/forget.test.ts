@@ -15,7 +15,7 @@ import {
 } from "../../../../../main/engines/redis/sentinel/snapshot";
 import { replayCase } from "../../../../../tools/record/case";
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
 const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>

@@ -19,7 +19,7 @@ import {
 } from "../../../../../main/engines/redis/sentinel/snapshot";
 import { replayCase } from "../../../../../tools/record/case";
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
 const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name, addKeys);
 

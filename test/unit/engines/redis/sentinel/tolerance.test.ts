@@ -12,7 +12,7 @@ import { replayCase } from "../../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, reading: { probes: createSentinelProbes } };
 const healthy: Members = replayCase(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
   "healthy",

@@ -30,7 +30,9 @@ function openHost({ log = "ready", journal = "Started", unit = "", marks = ["rea
     sources: () => [{ kind: "command", command: { argv: ["print-log"] } }],
     ...{ parseTime: (line) => line.split(" ")[0], marks: marks.map(markOf), patterns: [], crashes: /got signal/ },
   };
-  const getEngineForCluster = () => ({ open: (use) => use({ settings: { control: { default: "" } }, logs }) });
+  const getEngineForCluster = () => ({
+    open: (use) => use({ settings: { control: { default: "" } }, health: { logs } }),
+  });
   return { commands, deps: { clock: createFakeClock(), access: { node: connect }, getEngineForCluster } };
 }
 

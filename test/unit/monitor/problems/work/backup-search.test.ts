@@ -19,8 +19,8 @@ function openSearch({ isPolled = true } = {}) {
   };
   const probe = { ask: { kind: "read", script: "list-work" }, parse: (text) => JSON.parse(text) };
   const engine = {
-    snapshot: () => null,
-    safety: { readWorkInFlight: (_snapshot, { member }, lookUp) => [lookUp(member, probe)] },
+    reading: { snapshot: () => null },
+    recovery: { safety: { readWorkInFlight: (_snapshot, { member }, lookUp) => [lookUp(member, probe)] } },
   };
   const search = createBackupSearch({
     ...{ clock, wire: {}, access: { node: (node) => ({ node, read }) } },

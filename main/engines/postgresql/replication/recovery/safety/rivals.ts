@@ -1,4 +1,4 @@
-import type { EngineMemory } from "../../../../api/engine";
+import type { EngineMemory } from "../../../../api/parts/reading";
 import { isMemberStateUnknown } from "../../../../shared/process/member-process";
 import { rememberLastLeader } from "../../../../shared/safety/last-leader";
 import type { LeaderClaim, Rivalry } from "../../../../shared/safety/split-brain";
