@@ -69,7 +69,9 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     await reload("p1");
     await disconnect("p3");
     const { commands } = await awaitCause(app, "postgresql/cause.no-hba-rule");
-    expect(commands).toEqual([{ node: "p1", text: `host replication replicator ${lab.host("p3").address}/32 md5` }]);
+    expect(commands).toEqual([
+      { node: "p1", place: "elsewhere", text: `host replication replicator ${lab.host("p3").address}/32 md5` },
+    ]);
     expect(await listSuggested(app)).not.toContain(`${rebuild} p3`);
     expect(await readRefusal(app, rebuild, "p3")).toMatch(/fails.join.*no pg_hba.conf entry/);
   });
