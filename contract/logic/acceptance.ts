@@ -1,7 +1,9 @@
 // Names what can be accepted. An acceptance affects levels, alerts and exit codes, and never an answer.
+import { readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Acceptance, AcceptanceTerms } from "../model/accepted-warnings";
 import type { Assessment } from "../model/assessment";
+import type { WordingFacts } from "../model/finding-facts";
 import type { Finding } from "../model/health";
 import { getDismissalCode } from "./findings";
 import { getMostSevereLevel } from "./level";
@@ -41,7 +43,7 @@ export function canBeAccepted(finding: Finding): boolean {
 /** An acceptance lapses if the finding names other settings, values or servers. Sizes and ages may change. */
 export function identifyWarning({ code, subject, facts }: Pick<Finding, "code" | "subject" | "facts">): string {
   // The facts that only word a remedy are newer than some acceptances.
-  const ignored = "remedy" in facts ? ["remedy", "cluster"] : [];
+  const ignored = readFacts<WordingFacts>(facts).remedy !== undefined ? ["remedy", "cluster"] : [];
   const texts = Object.entries(facts).filter(([name, value]) => typeof value !== "number" && !ignored.includes(name));
   return JSON.stringify([code, subject, texts.sort(([one], [other]) => one.localeCompare(other))]);
 }

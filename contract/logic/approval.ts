@@ -1,6 +1,8 @@
 // What the window asks for before it approves a plan. The command line asks for the plan's own phrase instead.
+import { readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
+import type { RepeatedRunFacts } from "../model/message-facts";
 import type { Plan } from "../model/recovery";
 import { isLastingLoss } from "./plan-risk";
 import { hasRecoveryTrait, hasRoleTrait } from "./traits";
@@ -46,5 +48,7 @@ function listRiskStatements({ risk, effects = [], deferredFences = [] }: Plan): 
 function listRepeatStatements({ warnings }: Plan): readonly Message[] {
   return warnings
     .filter(({ code }) => code === "recovery/often")
-    .map(({ facts }) => createMessage("ui/attest.repeat", { number: Number(facts["count"]) + 1 }));
+    .map(({ facts }) =>
+      createMessage("ui/attest.repeat", { number: (readFacts<RepeatedRunFacts>(facts).count ?? NaN) + 1 }),
+    );
 }

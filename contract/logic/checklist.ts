@@ -1,8 +1,10 @@
 // The steps that follow a change of leader. Health, the receipt, the incident and the command line all show them.
+import { getNamedMember, readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
 import type { Finding, MemberHealthAndMetrics } from "../model/health";
 import type { IncidentTask } from "../model/history/incident";
+import type { OtherManagerFacts, PausedManagerFacts } from "../model/message-facts";
 import type { LossComparison } from "../model/plan-effects";
 import type { RunRecord } from "../model/recovery";
 import { assessComparison } from "./data-loss";
@@ -157,7 +159,7 @@ export function isCoveredBySteps(finding: Finding, { members }: Assessment, away
 
 /** A host that answers can have faults of its own, such as a full disk. */
 function isAbout({ subject, code, facts, level }: Finding, { member, node }: MemberHealthAndMetrics): boolean {
-  if (code === strandedWritesCode) return facts["member"] === member;
+  if (code === strandedWritesCode) return getNamedMember(facts) === member;
   if (subject.kind === "node") return subject.node === node && level === "unknown";
   return "member" in subject && subject.member === member;
 }
@@ -235,7 +237,7 @@ function judgeSave(old: OldLeader): Progress {
 /** A server that was fenced in the failover itself has had its writes counted without a finding. */
 function findLossTask({ assessment, change, server: { member }, has }: OldLeader): IncidentTask | undefined {
   const stranded = assessment.findings.find(
-    (one) => one.code === strandedWritesCode && one.facts["member"] === member && !isFindingSeenOnlyOnce(one),
+    (one) => one.code === strandedWritesCode && getNamedMember(one.facts) === member && !isFindingSeenOnlyOnce(one),
   );
   if (stranded !== undefined) return describeStrandedWrites(assessment, stranded, has);
   const counted = change.comparisons?.find((one) => one.member === member && mayHoldLostWrites(one));
@@ -279,7 +281,7 @@ function listManagerTasks(clusterId: string, run: RunRecord, has: HasMessage): r
   // The warning lists them with their hosts: "pgpool (db-1), pgpool (db-2)"
   const running = (run.effects ?? [])
     .filter(({ message }) => isSharedMessage(message, "warning.other-managers"))
-    .flatMap(({ message }) => String(message.facts["managers"]).split(", "))
+    .flatMap(({ message }) => (readFacts<OtherManagerFacts>(message.facts).managers ?? "").split(", "))
     .map((entry) => entry.replace(/ .*/, ""));
   const updates = [...new Set(running)].map((manager) => {
     const code = has(`incident/manager.${manager}`) ? `incident/manager.${manager}` : "incident/manager.other";
@@ -293,8 +295,8 @@ function listManagerTasks(clusterId: string, run: RunRecord, has: HasMessage): r
         createMessage("incident/task.resume", facts),
         createMessage("incident/task.resume.how", facts),
       ]),
-      command: String(facts["command"]),
-      commandMember: String(facts["member"]),
+      command: readFacts<PausedManagerFacts>(facts).command ?? "",
+      commandMember: getNamedMember(facts) ?? "",
     }));
   return [...updates, ...resumptions];
 }

@@ -1,6 +1,8 @@
 // Selects what the window, `status`, alerts and incidents say about the cause of a finding.
+import { getNamedNode, readFacts, getNamedMember } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Cause, Diagnosis } from "../model/diagnosis";
+import type { DiskFacts } from "../model/finding-facts";
 import type { Finding } from "../model/health";
 import {
   failsToStart,
@@ -80,7 +82,8 @@ function yieldToFreeing(cause: Cause, symptoms: readonly Finding[]): Cause {
   const { code, facts } = cause.message;
   if (code !== fullDiskCode) return cause;
   const isSameDisk = (one: Finding): boolean =>
-    one.facts["node"] === facts["node"] && one.facts["mountedOn"] === facts["mountedOn"];
+    getNamedNode(one.facts) === getNamedNode(facts) &&
+    readFacts<DiskFacts>(one.facts).mountedOn === readFacts<DiskFacts>(facts).mountedOn;
   return symptoms.some((one) => isFreedByRecovery(one) && isSameDisk(one)) ? withoutRepair(cause) : cause;
 }
 
@@ -112,8 +115,10 @@ function keepOneRepair(causes: readonly Cause[]): readonly Cause[] {
 
 /** A cause on a host, such as a file that fills its disk, names no server. */
 function isSamePlace({ message: one }: Cause, { message: other }: Cause): boolean {
-  const place = "member" in one.facts && "member" in other.facts ? "member" : "node";
-  return place in one.facts && one.facts[place] === other.facts[place];
+  const [own, others] = [getNamedMember(one.facts), getNamedMember(other.facts)];
+  if (own !== undefined && others !== undefined) return own === others;
+  const node = getNamedNode(one.facts);
+  return node !== undefined && node === getNamedNode(other.facts);
 }
 
 export function withoutRepair(cause: Cause): Cause {
@@ -151,7 +156,7 @@ function poolCauses(causes: readonly Cause[]): Cause[] {
     .slice(0, maxCauses)
     .flatMap(([first, ...others]) => {
       if (others.length === 0) return [first];
-      const members = others.map(({ message: { facts } }) => facts["member"] ?? facts["node"]).join(", ");
+      const members = others.map(({ message: { facts } }) => getNamedMember(facts) ?? getNamedNode(facts)).join(", ");
       const message = { code: sameCauseCode, facts: { members } };
       return [first, { ...first, message, quotes: [], repair: null, commands: others.flatMap((one) => one.commands) }];
     });

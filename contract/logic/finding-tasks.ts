@@ -1,8 +1,11 @@
 // Turns findings into the tasks of a receipt, an incident or a checklist.
+import { getNamedMember, readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
+import type { StrandedFacts } from "../model/finding-facts";
 import type { Finding } from "../model/health";
 import type { IncidentTask } from "../model/history/incident";
+import type { HostCommandFacts } from "../model/message-facts";
 import { getDiagnosis, listCauseRepairs, listRepairs } from "./diagnoses";
 import { getShortFindingMessage, strandedWritesCode } from "./findings";
 import { areWritesSaved } from "./saved-writes";
@@ -32,7 +35,7 @@ export function listFindingTasks(
 ): readonly IncidentTask[] {
   const stranded = findings.filter(({ code }) => code === strandedWritesCode);
   const others = findings.filter((one) => !stranded.includes(one));
-  const unsaved = stranded.filter(({ facts }) => !areWritesSaved(assessment, String(facts["member"])));
+  const unsaved = stranded.filter(({ facts }) => !areWritesSaved(assessment, getNamedMember(facts) ?? ""));
   const tasks = unsaved.map((finding) => describeStrandedWrites(assessment, finding, has));
   const told = new Set<Finding>();
   for (const finding of others) {
@@ -70,9 +73,9 @@ export function listSaveActs(assessment: Assessment, member: string): IncidentTa
 export function describeStrandedWrites(assessment: Assessment, finding: Finding, has: HasMessage): IncidentTask {
   const { clusterId } = assessment;
   const { facts, level } = finding;
-  const command = String(facts["command"] ?? "");
+  const command = readFacts<StrandedFacts>(facts).command ?? "";
   const title = getShortFindingMessage(finding, has);
-  const acts = listSaveActs(assessment, String(facts["member"]));
+  const acts = listSaveActs(assessment, getNamedMember(facts) ?? "");
   if (acts.length > 0) return { ...createTask(clusterId, [title]), level, acts };
   const messages = [title, createMessage("incident/task.save", facts)];
   if (command === "") return { ...createTask(clusterId, messages), level };
@@ -80,7 +83,7 @@ export function describeStrandedWrites(assessment: Assessment, finding: Finding,
     ...createTask(clusterId, [...messages, createMessage("incident/task.save.list")]),
     level,
     command,
-    commandMember: String(facts["member"]),
+    commandMember: getNamedMember(facts) ?? "",
   };
 }
 
@@ -102,7 +105,7 @@ export function describeFinding(assessment: Assessment, finding: Finding, has: H
   if (acts.length === 0) {
     const commands = causes.flatMap((one) => one.commands);
     const onHosts = commands.map(({ node, text, place }) =>
-      createMessage("investigate/on-host", { node, command: text, ...(place && { place }) }),
+      createMessage("investigate/on-host", { node, command: text, ...(place && { place }) } satisfies HostCommandFacts),
     );
     return { ...task, messages: [title, ...listRepairs(finding, diagnosis, has), ...onHosts] };
   }

@@ -1,3 +1,5 @@
+import { getNamedNode, readFacts } from "../i18n/facts";
+import type { LostHostFacts, FencedFacts, WordingFacts } from "../model/finding-facts";
 import { getFindingKind, hasFindingTrait, isSharedMessage } from "./traits";
 import type { AffectedResource, ExitKind, Finding, FindingIdentity, HealthLevel } from "../model/health";
 import { hostUnreachableCode } from "../model/host-codes";
@@ -171,7 +173,7 @@ function isExplainedByCode(one: Finding, { code, reason, subject }: Finding): bo
   if (one.explainedBy !== code) return false;
   if (code === serverAtFaultCode) return subject.kind === "member" && findOrigin(one) === subject.member;
   if (reason === undefined || JSON.stringify(one.reason) === JSON.stringify(reason)) return true;
-  return subject.kind === "node" && one.reason?.facts["node"] === subject.node;
+  return subject.kind === "node" && getNamedNode(one.reason?.facts) === subject.node;
 }
 
 export const serverAtFaultCode = "investigate/ServerAtFault";
@@ -273,7 +275,7 @@ export function getFindingMessage(
   const { code, facts, level } = finding;
   if (isFindingSeenOnlyOnce(finding))
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
-  if (isProbablyDown(finding) && "lostHosts" in facts) {
+  if (isProbablyDown(finding) && readFacts<LostHostFacts>(facts).lostHosts !== undefined) {
     // An engine has its own advice if the leader's return can do harm.
     const owner =
       has(`${code}.probably-down.${part}`) && part === "remedy" ? `${code}.probably-down` : probablyDownCode;
@@ -283,14 +285,16 @@ export function getFindingMessage(
     const { work } = finding.expected;
     return { code: "assess/expected", facts: { ...work.facts, work: work.code } };
   }
-  if (part === "remedy" && "fencedAt" in facts) return { code: "assess/stays-fenced", facts };
-  if (part === "remedy" && typeof facts["remedy"] === "string" && has(facts["remedy"]))
-    return { code: facts["remedy"], facts };
+  if (part === "remedy" && readFacts<FencedFacts>(facts).fencedAt !== undefined)
+    return { code: "assess/stays-fenced", facts };
+  const { remedy, headline } = readFacts<WordingFacts>(facts);
+  if (part === "remedy" && remedy !== undefined && has(remedy)) return { code: remedy, facts };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   // A rule can word one situation differently without changing the message of stored findings.
-  const headline = `${String(facts["headline"])}${level === "unknown" ? ".doubt" : ""}`;
-  if (part === "title" && "headline" in facts && (level !== "unknown" || has(headline)))
-    return { code: headline, facts };
+  if (part === "title" && headline !== undefined) {
+    if (level !== "unknown") return { code: headline, facts };
+    if (has(`${headline}.doubt`)) return { code: `${headline}.doubt`, facts };
+  }
   if (part === "remedy") return getOwnAdvice(finding, `${messageCode}.remedy`, has);
   return { code: part === "title" ? messageCode : `${messageCode}.${part}`, facts };
 }
@@ -300,7 +304,7 @@ const thingsToCheckCode = "investigate/things-to-check";
 /** A symptom has no remedy, because a wrong repair is worse than none. It has up to three things to check instead. */
 function getOwnAdvice({ code, facts }: Finding, remedy: string, has: (code: string) => boolean): Message {
   // Some remedies only quote the advice for a cause.
-  const { advice } = facts;
+  const { advice } = readFacts<WordingFacts>(facts);
   const needed = typeof advice === "string" && advice.endsWith(".remedy") ? advice : remedy;
   if (has(needed)) return { code: remedy, facts };
   const checks = `${code}.check`;
@@ -317,19 +321,19 @@ export function isThingsToCheck({ code }: Message): boolean {
  * one has the fact `error` and the message `<code>.cause`.
  */
 export function getFindingCause({ code, facts, level }: Finding, has: (code: string) => boolean): Message | null {
-  const hasError = level !== "unknown" && (facts["error"] ?? "") !== "";
+  const hasError = level !== "unknown" && (readFacts<WordingFacts>(facts).error ?? "") !== "";
   return hasError && has(`${code}.cause`) ? { code: `${code}.cause`, facts } : null;
 }
 
 /** Returns the code with which an operator dismisses a finding, or null if the finding cannot be dismissed. */
 export function getDismissalCode({ facts, level }: Finding): string | null {
-  const code = facts["dismissalCode"];
+  const code = readFacts<WordingFacts>(facts).dismissalCode;
   return level !== "unknown" && typeof code === "string" ? code : null;
 }
 
 /** Returns a finding's title without the server's own error text, for places that have one line for it. */
 export function getShortFindingMessage(finding: Finding, has: (code: string) => boolean): Message {
-  const { summary, detail } = finding.facts;
+  const { summary, detail } = readFacts<WordingFacts>(finding.facts);
   return finding.level !== "unknown" && detail !== undefined && typeof summary === "string" && has(summary)
     ? { code: summary, facts: finding.facts }
     : getFindingMessage(finding, has);

@@ -1,4 +1,5 @@
 // What all long operations share, for the core, the window and the terminal.
+import { getNamedNode } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Finding } from "../model/health";
 import type { Note, Operation } from "../model/operation";
@@ -31,7 +32,7 @@ export function isLasting(operation: Operation, nowMs: number): boolean {
 /** Returns true for a side effect of any work, and for the maintenance of a host that one of these operations has taken. */
 export function isPartOfWork(finding: Finding, operations: readonly Operation[]): boolean {
   if (finding.code !== inMaintenanceCode) return isSideEffect(finding);
-  return operations.some((one) => isActive(one) && one.parts.some(({ name }) => name === finding.facts["node"]));
+  return operations.some((one) => isActive(one) && one.parts.some(({ name }) => name === getNamedNode(finding.facts)));
 }
 
 /** Returns the run from which a rolling restart goes on. */

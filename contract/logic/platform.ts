@@ -1,4 +1,6 @@
+import { readFacts } from "../i18n/facts";
 import type { ClusterSummary } from "../model/assessment";
+import type { DependencyFacts } from "../model/finding-facts";
 import { isStale } from "./level";
 import type { Finding } from "../model/health";
 import type { PlannedStop } from "../model/platform";
@@ -91,7 +93,9 @@ export function listRequiredClusters(
 
 /** Returns the ID of the cluster whose outage is the cause of this finding, if there is one. */
 export function findCausingClusterId(finding: Finding | null | undefined): string | undefined {
-  return finding?.code === "platform/DependencyDown" ? String(finding.facts["rootId"]) : undefined;
+  return finding?.code === "platform/DependencyDown"
+    ? (readFacts<DependencyFacts>(finding.facts).rootId ?? "")
+    : undefined;
 }
 
 /** The cluster does not serve because an operator stopped it. Its facts are `operator` and `at`. */

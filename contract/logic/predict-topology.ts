@@ -1,3 +1,4 @@
+import { getNamedMember } from "../i18n/facts";
 import type { Plan } from "../model/recovery";
 import type { ReplicationLink, Topology, TopologyGroup } from "../model/topology";
 import { hasRecoveryTrait } from "./traits";
@@ -41,7 +42,9 @@ function predictPromotion(before: TopologyGroup, plan: Plan, leader: string): To
   const old = findRoot(before, leader);
   if (old === leader) return null;
   const isSwitchover = hasRecoveryTrait(plan, "switchover");
-  const named = new Set([...plan.goal, ...plan.steps.map(({ title }) => title)].map(({ facts }) => facts["member"]));
+  const named = new Set(
+    [...plan.goal, ...plan.steps.map(({ title }) => title)].map(({ facts }) => getNamedMember(facts)),
+  );
   // Only a replica that the plan names is certain to follow. The engine may move the others, or nobody does.
   const move = (link: ReplicationLink): ReplicationLink =>
     link.from === old ? createLink(leader, link.to, named.has(link.to) ? "flows" : "unknown") : { ...link, lag: null };

@@ -1,5 +1,7 @@
+import { readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
+import type { DataDifferenceFacts } from "../model/finding-facts";
 import { listSuggestedActions } from "./suggested-actions";
 import { dataDiffersCode } from "./verification";
 
@@ -16,7 +18,7 @@ export function listRepairs({ findings, recoveries }: Pick<Assessment, "findings
   return findings
     .filter(({ code }) => code === dataDiffersCode)
     .map((finding) => {
-      const { member = "", peers = "", odd } = finding.facts;
+      const { member = "", peers = "", odd } = readFacts<DataDifferenceFacts>(finding.facts);
       const basis = createMessage(`verify/repair.${odd === "leader" || odd === "replica" ? odd : "unknown"}`, {
         member,
         peers,

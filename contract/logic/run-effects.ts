@@ -1,4 +1,5 @@
 // Which steps of a run can have caused what a poll shows.
+import { getNamedMember } from "../i18n/facts";
 import type { PlanStep, RunRecord } from "../model/recovery";
 import { isSharedMessage } from "./traits";
 
@@ -20,14 +21,15 @@ export function listChangingSteps(run: RunRecord, fromMs: number, untilMs: numbe
 }
 
 export function actsOnMember({ turnOf, title, node }: PlanStep, member: string): boolean {
-  return [turnOf, title.facts["member"] ?? node].includes(member);
+  return [turnOf, getNamedMember(title.facts) ?? node].includes(member);
 }
 
 /** Returns true if the step stops, kills or fences the server, or reboots its host. */
 export function endsServer(step: PlanStep, member: string): boolean {
   const endings = ["holds.stopped", "holds.ended", "holds.kept-down"] as const;
   const isEnded = step.postconditions.some(
-    (condition) => condition.facts["member"] === member && endings.some((name) => isSharedMessage(condition, name)),
+    (condition) =>
+      getNamedMember(condition.facts) === member && endings.some((name) => isSharedMessage(condition, name)),
   );
   return isEnded || (step.reboots === true && actsOnMember(step, member));
 }

@@ -1,4 +1,5 @@
 // Saved writes are still missing on the new leader, so their finding outlasts the advice to save them.
+import { getNamedMember } from "../i18n/facts";
 import type { Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
 import type { Plan, RunRecord } from "../model/recovery";
@@ -21,7 +22,7 @@ export function findSavedWrites(runs: readonly RunRecord[], member: string): Mes
     .flatMap(({ steps, target }) =>
       // Older journals name the member only as the run's target.
       steps.flatMap(({ result }) =>
-        result?.code === writesSavedCode && (result.facts["member"] ?? target) === member ? [result] : [],
+        result?.code === writesSavedCode && (getNamedMember(result.facts) ?? target) === member ? [result] : [],
       ),
     )
     .at(-1);

@@ -1,5 +1,7 @@
 // How the change of a setting is asked for, and what its run says about it afterwards.
+import { getNamedMember, readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
+import type { SettingConditionFacts } from "../model/message-facts";
 import type { RecoveryOptionValues, RunRecord } from "../model/recovery";
 import type { SettingRow } from "../model/server-settings";
 import type { TraitTable } from "../model/traits";
@@ -68,9 +70,9 @@ export interface RecordedChange {
 }
 
 function readLayers(conditions: readonly Message[], member: string): Partial<EarlierLayers> {
-  const find = (code: string) => conditions.find((one) => one.code === code && one.facts["member"] === member);
+  const find = (code: string) => conditions.find((one) => one.code === code && getNamedMember(one.facts) === member);
   const [running, next, saved] = (["runs", "next", "saved"] as const).map((name) =>
-    find(settingConditionCodes[name])?.facts["value"]?.toString(),
+    readFacts<SettingConditionFacts>(find(settingConditionCodes[name])?.facts).value?.toString(),
   );
   return {
     ...(running !== undefined && { running }),

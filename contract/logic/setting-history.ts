@@ -1,6 +1,8 @@
 // The recent changes of a cluster's settings: Evenkeel's own runs, and what a comparison with the last reading has found.
+import { readFacts } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { EventHistory } from "../model/history/event-history";
+import type { SettingConditionFacts } from "../model/message-facts";
 import type { RunRecord } from "../model/recovery";
 import { groupBy } from "./lists";
 import { findRecordedChange, settingConditionCodes } from "./setting-change";
@@ -58,7 +60,11 @@ function listNoticed(events: EventHistory["episodes"], runs: readonly RunRecord[
       ({ approvedAt, endedAt, goal }) =>
         atMs >= approvedAt &&
         atMs <= (endedAt ?? atMs) + noticedWithinMs &&
-        goal.some((one) => one.code === settingConditionCodes.runs && one.facts["setting"] === facts["setting"]),
+        goal.some(
+          (one) =>
+            one.code === settingConditionCodes.runs &&
+            readFacts<SettingConditionFacts>(one.facts).setting === readFacts<SettingConditionFacts>(facts).setting,
+        ),
     );
   const noticed = events.flatMap(({ told: event, fromMs }) =>
     event.kind === "configuration" && !isExplained(event.message, fromMs) ? [{ ...event, atMs: fromMs }] : [],

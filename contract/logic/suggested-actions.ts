@@ -1,4 +1,12 @@
+import { getNamedMember, readFacts } from "../i18n/facts";
 import type { Assessment } from "../model/assessment";
+import type {
+  FencedFacts,
+  SlownessFacts,
+  SenderFacts,
+  DataDifferenceFacts,
+  ReplicaFacts,
+} from "../model/finding-facts";
 import { isAwaitingCause, isFreedByRecovery, isProved, listCures } from "./diagnoses";
 import {
   isFindingSeenOnlyOnce,
@@ -119,7 +127,7 @@ function keepOneWayBack(
     if (!ways.includes(one) || ways.length === 1) return true;
     // A rejoin cannot work after a loss, even where its own checks cannot read the log.
     const isStranded = findings.some(
-      ({ code, facts }) => code === strandedWritesCode && facts["member"] === one.target,
+      ({ code, facts }) => code === strandedWritesCode && getNamedMember(facts) === one.target,
     );
     const possible = ways.filter((way) => !(isStranded && isRejoin(way)));
     const best = possible.find(({ objections }) => objections.every(({ code }) => code === trialDueCode));
@@ -152,7 +160,8 @@ function toSuggestion(
 ): SuggestedAction | null {
   if (!hasApplicableTarget(offer)) return null;
   // Most servers may be down because they were fenced, and a start of the cluster leaves those stopped.
-  if ("fencedAt" in finding.facts && hasRecoveryTrait(offer, "cluster-start")) return null;
+  if (readFacts<FencedFacts>(finding.facts).fencedAt !== undefined && hasRecoveryTrait(offer, "cluster-start"))
+    return null;
   const target = chooseTarget(offer, finding, findings);
   if (target === undefined && offer.targets.length > 0) return null;
   const objections = [...offer.objections, ...(target === undefined ? [] : listObjections(target))];
@@ -257,7 +266,9 @@ function chooseTarget(
 ): OfferTarget | undefined {
   const { risk, targets } = offer;
   // An action against a client is suggested only for the one that the finding blames, never for its victims.
-  const { culprit, member, sendsMore } = finding.facts;
+  const { culprit } = readFacts<SlownessFacts>(finding.facts);
+  const { sendsMore } = readFacts<SenderFacts>(finding.facts);
+  const member = getNamedMember(finding.facts);
   if (sendsMore === true) return undefined;
   if (culprit !== undefined) return targets.find(({ target }) => target === `${culprit} (${member})`);
   const isNamed = listCures(finding)?.some(({ action, target }) => action === offer.action && target !== undefined);
@@ -283,7 +294,7 @@ function findOwnTargets(offer: RecoveryActionAvailability, { subject, facts }: F
   if (!("member" in subject)) return [];
   const { member } = subject;
   const object = "object" in subject ? subject.object : null;
-  const replicas = String(facts["replicas"] ?? "").split(", ");
+  const replicas = (readFacts<ReplicaFacts>(facts).replicas ?? "").split(", ");
   const tests: readonly ((one: OfferTarget) => boolean)[] = [
     // First look for a target named `<object> (<server>)`, because two servers may each have an object, such as a
     // replication slot, with the same name.
@@ -297,7 +308,7 @@ function findOwnTargets(offer: RecoveryActionAvailability, { subject, facts }: F
     ({ target }) => isLeaderChange(offer) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),
     // Cassandra repairs the keyspace in which the copy differs.
-    ({ target }) => String(facts["units"]).split(", ").includes(target),
+    ({ target }) => readFacts<DataDifferenceFacts>(facts).units?.split(", ").includes(target) === true,
   ];
   return tests.map((test) => offer.targets.filter(test)).find(({ length }) => length > 0) ?? [];
 }

@@ -1,14 +1,17 @@
 // A finding about how clients fared has a new reading at every poll. The history keeps the worst.
+import { readFacts } from "../i18n/facts";
+import type { SlownessFacts, FailureFacts, OverloadFacts } from "../model/finding-facts";
 import type { Finding } from "../model/health";
 import { refusesClients } from "./service";
 import { hasFindingTrait } from "./traits";
 
-/** The facts that grow with the harm, and those that say what was measured. */
-const readingFacts = ["timeMs", "share", "sessions"];
-const measurementFacts = [...readingFacts, "extent", "victim", "calmMs", "calmShare", "comparedAt"];
+/** The facts that say what was measured. */
+const measurementFacts = ["timeMs", "share", "sessions", "extent", "victim", "calmMs", "calmShare", "comparedAt"];
 
+/** Returns the fact that grows with the harm. */
 function getReading({ facts }: Finding): number {
-  return readingFacts.map((name) => facts[name]).find((one) => typeof one === "number") ?? 0;
+  const { timeMs, share, sessions } = readFacts<SlownessFacts & FailureFacts & OverloadFacts>(facts);
+  return [timeMs, share, sessions].find((one) => typeof one === "number") ?? 0;
 }
 
 /** Gives a finding the figures of a later poll, if those are worse. Its onset and its cause stay. */

@@ -9,6 +9,7 @@ import {
   type ReactNode,
   type RefObject,
 } from "react";
+import { readFacts, type FieldFacts } from "../../contract/i18n/facts";
 import { createMessage, type Message, type MessageCode } from "../../contract/i18n/message";
 import { useTranslator } from "../i18n/translator";
 
@@ -104,7 +105,7 @@ export function useForm<V extends object>(options: FormOptions<V>): FormState<V>
 
   function refuse(sentence: Message): void {
     const byCode: Readonly<Partial<Record<string, string>>> = fieldByCode;
-    const name = byCode[sentence.code] ?? String(sentence.facts["field"] ?? "");
+    const name = byCode[sentence.code] ?? readFacts<FieldFacts>(sentence.facts).field ?? "";
     const input = element.current?.elements.namedItem(name);
     const isInSight = input instanceof HTMLElement && input.checkVisibility();
     setRefusal({ sentence, field: isInSight ? name : null });

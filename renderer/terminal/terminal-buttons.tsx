@@ -2,6 +2,7 @@
 import { ActionIcon, Button, Menu } from "@mantine/core";
 import { IconChevronDown, IconTerminal2 } from "@tabler/icons-react";
 import type { ReactElement } from "react";
+import { readSubject } from "../../contract/i18n/facts";
 import { getRoleCode, hasLeaderRole } from "../../contract/logic/choose-server";
 import { hasRoleTrait } from "../../contract/logic/traits";
 import type { RepairCommand } from "../../contract/model/diagnosis";
@@ -101,7 +102,7 @@ const filePlaces = /\/place\.(?:set|remove|append|sudoers|launch-set|launch-remo
 /** Returns undefined for the lines of a file. Only the place of a client has a port. */
 export function findInstructionPlace({ nodes, place }: Instruction): CommandPlace | undefined {
   if (filePlaces.test(place.code)) return undefined;
-  const { port } = place.facts;
+  const { port } = readSubject(place.facts);
   return port === undefined ? { nodes } : { nodes, port: Number(port), wantsClient: true };
 }
 

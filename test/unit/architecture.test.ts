@@ -140,6 +140,44 @@ it("every library that the app imports is listed in dependencies", () => {
   expect([...new Set(libraries)].filter((name) => !Object.hasOwn(dependencies, name))).toEqual(["electron"]);
 });
 
+describe("the facts of messages and findings", () => {
+  /** `facts["path"]`, `reason.facts.path`, `"path" in facts`, `const { path } = reason.facts` and `{ facts: { path } }) =>` */
+  const untypedRead =
+    /\bfacts(?:\?\.)?\[|\b(?:finding|message|reason|error|condition|cause|title|warning)\??\.facts\??\.\w|" in (?:\w+\.)*facts\b|\} = [\w.?]+\.facts;|\bfacts: \{ [\w, ]+ \} \}\) =>/;
+  /** These format, merge or migrate messages, or get the name of a fact from their caller. */
+  const mayIndex = [
+    "contract/i18n/",
+    "contract/logic/setting-change.ts",
+    "contract/logic/worst-reading.ts",
+    "contract/model/discovery-remarks.ts",
+    "main/base/migrations/",
+    "main/engines/postgresql/server/health/diagnostics/streaming.ts",
+    "main/engines/shared/investigate/causes.ts",
+    "main/operations/patch/describe-plan.ts",
+  ];
+
+  it("are read through their declared types", () => {
+    const found = product
+      .filter((file) => !isIn(file, ...mayIndex))
+      .flatMap((file) =>
+        readFileSync(file, "utf8")
+          .split("\n")
+          .flatMap((line) => (untypedRead.test(line) ? `${file}: ${line.trim()}` : [])),
+      );
+    expect(found).toEqual([]);
+  });
+
+  it.each([
+    'if (finding.facts["error"] !== "NOPERM") return {};',
+    "return String(reason.facts.problem);",
+    'if ("fencedAt" in finding.facts) return null;',
+    "const { node } = inquiry.finding.facts;",
+    "goal.map(({ facts: { member } }) => member);",
+  ])("cannot be read as in %s", (line) => {
+    expect(line).toMatch(untypedRead);
+  });
+});
+
 describe("import cycles", () => {
   /** Removes the files that import none of the remaining ones, until only cycles and their importers are left. */
   function findCycles(graph) {

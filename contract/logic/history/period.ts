@@ -1,4 +1,6 @@
 // Summarizes a cluster's record of service over the period of a report.
+import { readFacts } from "../../i18n/facts";
+import type { PlannedStopFacts } from "../../model/finding-facts";
 import type { HealthLevel } from "../../model/health";
 import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../model/history/event-history";
 import type { Incident, PeriodSummary } from "../../model/history/period";
@@ -43,8 +45,8 @@ export function summarizePeriod(history: EventHistory, runs: readonly RunRecord[
     planned: outages.filter(isPlannedOutage),
     stops: record.stops.map(({ finding: { facts }, ...interval }) => ({
       ...interval,
-      operator: String(facts["operator"]),
-      at: Number(facts["at"]),
+      operator: readFacts<PlannedStopFacts>(facts).operator ?? "",
+      at: readFacts<PlannedStopFacts>(facts).at ?? NaN,
     })),
     levels: [...record.intervals],
     between: listWorkBetween(incidents, record, history),

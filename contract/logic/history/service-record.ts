@@ -1,5 +1,7 @@
 // Builds the one timeline of what a cluster's clients got. Incidents, availability, strips and exports only quote it.
+import { readFacts } from "../../i18n/facts";
 import { createMessage, type Message } from "../../i18n/message";
+import type { MaintenanceFacts, PlannedStopFacts } from "../../model/finding-facts";
 import type { Finding, HealthLevel, Service, TimeRange } from "../../model/health";
 import { type EventHistory, type HistoryEvent, intervalsOverlap } from "../../model/history/event-history";
 import type { ServiceBasis, ServiceInterval } from "../../model/history/service-record";
@@ -188,7 +190,7 @@ function findMaintenanceWork({ fromMs }: EndedInterval, episodes: Episodes): Mes
   const window = findings.find(({ code }) => code === inMaintenanceCode);
   return window === undefined
     ? null
-    : createMessage("assess/work.maintenance", { reason: window.facts["reason"] ?? "" });
+    : createMessage("assess/work.maintenance", { reason: readFacts<MaintenanceFacts>(window.facts).reason ?? "" });
 }
 
 function listStoppedIntervals(episodes: Episodes): readonly StoppedInterval[] {
@@ -199,7 +201,7 @@ function listStoppedIntervals(episodes: Episodes): readonly StoppedInterval[] {
 
 /** Stopping a cluster that is down does not end its outage. */
 function wasDownBefore(timeline: Timeline, { finding }: StoppedInterval): boolean {
-  const approvedAt = Number(finding.facts["at"]);
+  const approvedAt = readFacts<PlannedStopFacts>(finding.facts).at ?? NaN;
   return timeline.some(
     ({ level, fromMs, untilMs }) => level === "critical" && fromMs < approvedAt && untilMs >= approvedAt,
   );

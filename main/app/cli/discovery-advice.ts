@@ -1,3 +1,4 @@
+import { readFacts, type ErrorFacts, getNamedNode, readSubject } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { isKnownMessageCode } from "./output";
 
@@ -34,9 +35,13 @@ export function adviseCommandLine(problem: Message, sources: PasswordSources, cl
       return createMessage(sources.isTerminal ? "cli/advice.ssh-user" : "cli/advice.ssh-password", facts);
     case "ssh/login-refused":
       // A server that gives its own reason, such as a locked account, is quoted by the general text.
-      return /\w/.test(String(facts["said"] ?? "")) ? problem : createMessage("cli/advice.ssh-user", facts);
+      return /\w/.test(String(readFacts<ErrorFacts>(facts).said ?? ""))
+        ? problem
+        : createMessage("cli/advice.ssh-user", facts);
     case "ssh/unresolvable":
-      return facts["address"] === facts["node"] ? createMessage("cli/advice.host-unknown", facts) : problem;
+      return readSubject(facts).address === getNamedNode(facts)
+        ? createMessage("cli/advice.host-unknown", facts)
+        : problem;
     case "discover/address-unresolved":
       return createMessage("cli/advice.host-for", { ...facts, name: clusterName });
     default:

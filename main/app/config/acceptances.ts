@@ -1,4 +1,5 @@
 // A cluster's `accepted`. The file names a subject as `evenkeel accept` does, without the facts that it rests on.
+import { readSubject } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ConfigRemark } from "../../../contract/ipc/requests/config";
 import { getSubjectKind } from "../../../contract/logic/acceptance";
@@ -19,7 +20,7 @@ const dropPrefix = (code: string): string => code.slice(code.indexOf("/") + 1);
 function nameSubject({ key, code, title }: Subject): SubjectName {
   const kind = getSubjectKind(key);
   if (kind === "risk") return { risk: code };
-  if (kind === "difference") return { difference: String(title?.facts["setting"] ?? code) };
+  if (kind === "difference") return { difference: String(readSubject(title?.facts).setting ?? code) };
   const [, resource] = JSON.parse(key) as [string, AffectedResource];
   return { warning: dropPrefix(code), ...nameResource(resource) };
 }

@@ -16,6 +16,7 @@ import {
 import { backupTools, maxBackupIntervalDays } from "../../../contract/model/backups";
 import { alertLevels, environments, hostLabelKinds, reportFrequencies } from "../../../contract/model/choices";
 import { clusterNameSchema, loginSchema } from "../../../contract/model/inventory";
+import type { ExpectationFacts } from "../../../contract/model/message-facts";
 import { preferencesSchema } from "../../../contract/model/preferences";
 import { maxTaskLimitDays, taskParameterTypes } from "../../../contract/model/tasks";
 import { thresholdNames } from "../../../contract/model/thresholds";
@@ -64,7 +65,7 @@ export function parseConfig(document: unknown): Config {
 
 function describeIssue(issue: z.core.$ZodIssue): ConfigRemark[] {
   const path = issue.path.map((key) => (typeof key === "number" ? key : String(key)));
-  const facts = { expected: issue.message };
+  const facts = { expected: issue.message } satisfies ExpectationFacts;
   if (issue.code === "unrecognized_keys")
     return issue.keys.map((key) => ({ path: [...path, key], message: createMessage("config/unknown-key", facts) }));
   return [{ path, message: createMessage(issue.input === undefined ? "config/missing" : "config/invalid", facts) }];

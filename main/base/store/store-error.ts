@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../contract/i18n/facts";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 
 export type StoreErrorKind =
@@ -46,7 +47,7 @@ const lastFailures = new Map<string, string>();
 /** Logs a failure of background work, unless it repeats the last one. A full disk fails every save of every poll. */
 export function logStoreFailure(label: string, error: unknown): void {
   const isUnwritable = error instanceof StoreError && error.kind === "unwritable";
-  const text = isUnwritable ? `not saved: ${String(error.facts["problem"])}` : String(error);
+  const text = isUnwritable ? `not saved: ${getProblemText(error.facts)}` : String(error);
   if (lastFailures.get(label) !== text) console.error(`${label}: ${text}`);
   lastFailures.set(label, text);
 }

@@ -1,10 +1,14 @@
 // The one statement that a server runs with other settings than the saved ones. The finding and every plan quote it.
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { ContradictionFacts } from "../../../contract/model/finding-facts";
 import type { Cluster, Member } from "../../../contract/model/inventory";
 import { quoteShellArgs } from "../../remote/ssh/quote";
 import type { CommonFindingGroup } from "./findings";
 
-function describeContradiction({ name }: Cluster, { member, contradicted = {}, found = {} }: Member): Message["facts"] {
+function describeContradiction(
+  { name }: Cluster,
+  { member, contradicted = {}, found = {} }: Member,
+): ContradictionFacts {
   const names = Object.keys(contradicted);
   const entered = names.filter((one) => Object.hasOwn(found, one));
   const useFound = ["settings", name, member, ...entered.flatMap((one) => ["--as-found", one])];

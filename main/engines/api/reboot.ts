@@ -1,4 +1,5 @@
 // What an engine knows about a running server's return from a reboot, beyond the start checks of its recoveries.
+import { readSubject } from "../../../contract/i18n/facts";
 import type { Message } from "../../../contract/i18n/message";
 import { doesHarm } from "../../../contract/logic/consequences";
 import type { PartialRecoveryPlan } from "./plan-parts";
@@ -38,11 +39,10 @@ export interface RebootInspection {
 export function toRemarks(kind: RebootRemarkKind, ...messages: readonly (Message | null)[]): readonly RebootRemark[] {
   return messages
     .filter((one) => one !== null)
-    .map(({ code, facts }) => ({
-      kind,
-      message: { code, facts },
-      settings: "setting" in facts ? [String(facts["setting"])] : [],
-    }));
+    .map(({ code, facts }) => {
+      const { setting } = readSubject(facts);
+      return { kind, message: { code, facts }, settings: setting === undefined ? [] : [String(setting)] };
+    });
 }
 
 /** Converts what a plan would say about starting the server. */

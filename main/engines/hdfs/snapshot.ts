@@ -9,6 +9,7 @@ import { findMostReportedValue } from "../shared/majority";
 import { findActiveMaster, listActiveMasters } from "../shared/daemons/masters";
 import { combineStartFiles } from "../shared/hadoop/start-files/probes";
 import { getDaemonState, readReportedRole } from "../shared/daemons/daemon-state";
+import type { UnknownDataNodeFacts } from "./health/facts";
 import type { BalancerProcess } from "./reading/balancer-process";
 import { createRecentEvents, type RecentEvents } from "../shared/health/recent-events";
 import { countException, limitExceptions } from "./reading/client-calls";
@@ -369,7 +370,7 @@ const maxStandbyRegistrationMs = 2 * 60_000;
 export function findDataNodesUnknownToStandby(
   snapshot: HdfsSnapshot,
   standby: NameNode,
-): { readonly facts: { readonly count: number; readonly example: string }; readonly mayHideBlocks: boolean } | null {
+): { readonly facts: UnknownDataNodeFacts; readonly mayHideBlocks: boolean } | null {
   const [view, { answer, memberState }] = [getActiveNameNodeStatus(snapshot), standby];
   if (view === null || memberState.kind !== "standby" || answer.kind !== "value" || answer.value.safeMode !== "")
     return null;

@@ -1,4 +1,6 @@
+import { readFacts } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { RejectedPasswordFacts } from "../../../contract/model/message-facts";
 
 export interface PasswordRetry {
   /** Makes a call, and repeats it while the service rejects a password, so that the user is asked for another. */
@@ -29,7 +31,7 @@ export function createPasswordRetry(
   return {
     call,
     explain: (problem) =>
-      problem.code === "wire/password-missing" && problem.facts["cause"] === "rejected"
+      problem.code === "wire/password-missing" && readFacts<RejectedPasswordFacts>(problem.facts).cause === "rejected"
         ? createMessage("discover/password-rejected", problem.facts)
         : problem,
   };

@@ -1,3 +1,4 @@
+import { getNamedNode } from "../../../contract/i18n/facts";
 import type { RequestInput } from "../../../contract/ipc/channels";
 import type {
   Cluster,
@@ -60,7 +61,7 @@ export function createRediscoveryHandlers(
     // Returns true for a discovery message saying that no server was found on one of the cluster's saved hosts. Such
     // messages are dropped as redundant, because the result already lists that host's servers as not found.
     const isStoppedMember = ({ code, facts }: Message): boolean =>
-      code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
+      code === "discover/none-there" && saved.nodes.some(({ node }) => node === getNamedNode(facts));
     const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
     const problems = [
       ...found.problems.filter((problem) => !isStoppedMember(problem)),

@@ -1,5 +1,6 @@
 // The one rule for whether a finding, a risk or a difference is accepted.
 import { createHash } from "node:crypto";
+import { readFacts } from "../../../contract/i18n/facts";
 import {
   buildSubjectKey,
   canBeAccepted,
@@ -8,6 +9,7 @@ import {
 } from "../../../contract/logic/acceptance";
 import type { Acceptance } from "../../../contract/model/accepted-warnings";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { ShortfallFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import type { ReadinessRisk } from "../../../contract/model/readiness";
 import type { DriftEntry } from "../../../contract/model/verification";
@@ -31,7 +33,10 @@ export function digestKey(key: string): string {
 
 /** A successor's shortfall also has a key without the leader's name, which outlasts a switchover. */
 export function identifyFact(key: string, problem: Pick<DetectedProblem, "subject" | "facts">): string[] {
-  const keys = "shortfall" in problem.facts ? [identifySuccessorDifference(problem), key] : [key];
+  const keys =
+    readFacts<ShortfallFacts>(problem.facts).shortfall !== undefined
+      ? [identifySuccessorDifference(problem), key]
+      : [key];
   return keys.map(digestKey);
 }
 

@@ -1,6 +1,8 @@
+import { readFacts } from "../../../contract/i18n/facts";
 import { carryLeaderRoles } from "../../../contract/logic/statements/leadership";
 import { carryLastLags } from "../../../contract/logic/statements/replication-lag";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { WordingFacts } from "../../../contract/model/finding-facts";
 import type { Evidence } from "../../../contract/model/metric";
 import type { ClientCheckStatus } from "../../../contract/model/client-check";
 import type { BackupStatus } from "../../../contract/model/backups";
@@ -430,7 +432,7 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
 /** Some remedies give a command, and an engine does not know its cluster's name. */
 function addClusterName<S>(finding: Finding, { name }: Cluster, rules: readonly HealthRule<S>[]): Finding {
   const remedy = findInventoryRemedy(finding, rules);
-  if (remedy === undefined && !("dismissalCode" in finding.facts)) return finding;
+  if (remedy === undefined && readFacts<WordingFacts>(finding.facts).dismissalCode === undefined) return finding;
   return { ...finding, facts: { ...finding.facts, cluster: quoteShellArgs([name]), ...(remedy && { remedy }) } };
 }
 

@@ -7,6 +7,7 @@ import {
   overdueIntervals,
 } from "../../../contract/logic/backups";
 import type { Backup, BackupReading, BackupSource, BackupStatus } from "../../../contract/model/backups";
+import type { BackupFacts, BackupStateFacts } from "../../../contract/model/finding-facts";
 import type { CommonFindingGroup } from "../../engines/api/findings";
 import type { DetectedProblem, FindingRule } from "../../engines/api/rules";
 import type { BackupCopy } from "../../../contract/model/restore";
@@ -27,7 +28,7 @@ function describeProblem({ source, evidence }: BackupStatus, facts: Facts | unde
   return [
     {
       subject,
-      facts: { name: source.name, node: source.node, ...facts },
+      facts: { name: source.name, node: source.node, ...facts } satisfies BackupFacts,
       evidence: evidence === null ? [] : [evidence],
     },
   ];
@@ -51,7 +52,7 @@ function listCurrent({ backups }: BackupReading, source: BackupSource): readonly
 function createStateRule(state: Backup["state"]): BackupRule {
   return createReadingRule((reading, source) => {
     const backup = listCurrent(reading, source).find((one) => one.state === state);
-    return backup && { label: backup.label, at: backup.at, error: backup.detail };
+    return backup && ({ label: backup.label, at: backup.at, error: backup.detail } satisfies BackupStateFacts);
   });
 }
 

@@ -1,4 +1,6 @@
+import { readFacts } from "../../../contract/i18n/facts";
 import type { Disk, DiskSpace } from "../../../contract/model/disk";
+import type { CapacityFacts } from "../../../contract/model/finding-facts";
 import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import type { CommonFindingGroup } from "../../engines/api/findings";
 import type { DetectedProblem } from "../../engines/api/rules";
@@ -87,7 +89,7 @@ function listCapacityWarnings(shown: ClusterMetrics, days: DailyMeansBySeries): 
     if (figure.state !== "known" || typeof figure.value !== "number") return [];
     const forecast = forecastCapacity(days.get(series) ?? [], figure.value);
     if (forecast === null) return [];
-    const params = { who, figure: name, ratio: figure.value, ...roundForecast(forecast) };
+    const params = { who, figure: name, ratio: figure.value, ...roundForecast(forecast) } satisfies CapacityFacts;
     const level = forecast.inMs < urgentWithinMs ? "degraded" : "watch";
     return [{ of, inMs: forecast.inMs, detection: { subject, facts: params, evidence: [figure.evidence], level } }];
   });
@@ -105,7 +107,7 @@ export const capacityFindings = {
     find: ({ shown, days }) =>
       listCapacityWarnings({ ...shown, members: [] }, days).map(({ detection }) => ({
         ...detection,
-        facts: { ...detection.facts, node: detection.facts["who"] ?? "" },
+        facts: { ...detection.facts, node: readFacts<CapacityFacts>(detection.facts).who ?? "" },
       })),
   },
   "assess/FillingUp": {

@@ -1,3 +1,5 @@
+import { readFacts } from "../../../contract/i18n/facts";
+import type { ThroughputFacts } from "../../../contract/model/finding-facts";
 import type { CommonFindingGroup } from "../../engines/api/findings";
 import type { DetectedProblem } from "../../engines/api/rules";
 import type { AnomalyHistory } from "./anomalies";
@@ -41,13 +43,18 @@ export function findThroughputDrops(
     const rate = recent.reduce((sum, minutes) => sum + Math.max(...minutes.map(({ value }) => value)), 0);
     if (rate > baselineRate * maxBaselineFraction) continue;
     const evidence = all.flatMap(({ figure }) => figure.evidence ?? []);
-    const params = { figure: name, rate, usual: baselineRate, ...(isBytes && { unit: "bytes" }) };
+    const params = {
+      figure: name,
+      rate,
+      usual: baselineRate,
+      ...(isBytes && { unit: "bytes" }),
+    } satisfies ThroughputFacts;
     return [{ subject: { kind: "cluster" }, facts: params, evidence }];
   }
   return [];
 }
 
-const isOfBytes = ({ facts }: DetectedProblem): boolean => facts["unit"] === "bytes";
+const isOfBytes = ({ facts }: DetectedProblem): boolean => readFacts<ThroughputFacts>(facts).unit === "bytes";
 
 export const throughputFindings = {
   "assess/ThroughputDropped": {

@@ -1,4 +1,5 @@
 // The examination of one finding: which stages it gets, in which order, and what of the result is shown.
+import { getNamedMember } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { isProved, selectBestCauses, withoutRepair } from "../../../contract/logic/diagnoses";
 import { isDoubt } from "../../../contract/logic/findings";
@@ -102,7 +103,7 @@ async function runChecks<S>(inquiry: Inquiry<S>, checks: readonly Check<S>[]): P
 /** A server logs one failure in several steps. The first is its cause, and the others are only quoted. */
 function keepFirstOfChain(causes: readonly Cause[]): readonly Cause[] {
   const logged = causes.filter((one) => isReadFromError(one) && one.quotes.length > 0);
-  const chains = groupBy(logged, ({ message }) => String(message.facts["member"] ?? message.code));
+  const chains = groupBy(logged, ({ message }) => getNamedMember(message.facts) ?? message.code);
   return causes.flatMap((cause) => {
     const chain = chains.find((one) => one.includes(cause));
     if (chain === undefined) return [cause];

@@ -1,4 +1,5 @@
 // Lists what changed shortly before a problem whose cause is not known.
+import { readSubject } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EventHistory } from "../../../contract/model/history/event-history";
 import type { CheckResult, Inquiry } from "../../engines/api/investigation";
@@ -37,7 +38,12 @@ export async function listRecentChanges(inquiry: Inquiry<unknown>, history: Even
 
 /** An edit or a boot is no news if the servers have been well since. */
 export function omitOutlived(changes: readonly Message[], { ruledOut = [] }: CheckResult): readonly Message[] {
-  const times = ruledOut.flatMap(({ code, facts }) => (code === "investigate/unchanged" ? Number(facts["at"]) : []));
+  const times = ruledOut.flatMap(({ code, facts }) =>
+    code === "investigate/unchanged" ? Number(readSubject(facts).at) : [],
+  );
   const wellAtMs = times.length === 0 ? -Infinity : Math.min(...times);
-  return changes.filter(({ facts: { at } }) => typeof at !== "number" || at > wellAtMs);
+  return changes.filter(({ facts }) => {
+    const { at } = readSubject(facts);
+    return typeof at !== "number" || at > wellAtMs;
+  });
 }

@@ -1,5 +1,6 @@
 // Turns the errors that have been raised into findings, one for all errors that began together.
 import { newLogErrorCode } from "../../../contract/logic/log-memory";
+import type { LogErrorFacts } from "../../../contract/model/finding-facts";
 import type { FeltTime, Finding } from "../../../contract/model/health";
 import type { ErrorSeries, LogMemory } from "../../../contract/model/log-patterns";
 import { getLastMomentMs } from "./learn";
@@ -75,7 +76,7 @@ function describeOutbreak(outbreak: Outbreak): Finding {
       ...(clients && describeClients(clients, known ?? series.summary)),
       // An error that no rule knows has no such message, and so no remedy.
       advice: `${known ?? "logs/cause.new-error"}.remedy`,
-    },
+    } satisfies LogErrorFacts,
     consequences: isSevere ? ["some-clients-refused now"] : [],
     felt: dateOutbreak(outbreak),
     evidence: [],

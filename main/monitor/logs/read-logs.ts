@@ -10,6 +10,7 @@ import {
 import { isServiceManagerLine, isStartOrEndLine } from "../../../contract/logic/log-entries";
 import type { Member } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { UnreadLogFacts } from "../../../contract/model/message-facts";
 import type { AnyEngine } from "../../engines/api/engine";
 import type { EngineLogs, LogSource } from "../../engines/api/logs";
 import type { SettingFields, MemberConfig } from "../../engines/api/member";
@@ -470,10 +471,13 @@ async function runLogQuery<T>(
   } catch (error) {
     // An investigation declines a command that sudo would refuse.
     if (error instanceof ValueUnavailableError)
-      return { failure: "refused", why: { ...error.sentence.facts, failure: error.sentence.code } };
+      return {
+        failure: "refused",
+        why: { ...error.sentence.facts, failure: error.sentence.code } satisfies UnreadLogFacts,
+      };
     const why =
       error instanceof SshError
-        ? { ...error.sentence.facts, failure: error.sentence.code }
+        ? ({ ...error.sentence.facts, failure: error.sentence.code } satisfies UnreadLogFacts)
         : { failure: getErrorText(error) };
     return { failure: "unreachable", why };
   }

@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../contract/i18n/facts";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listExitedMembers } from "../../../contract/logic/exit-cause";
 import { isStale } from "../../../contract/logic/level";
@@ -92,6 +93,6 @@ function isCriticalCauseKnown({ level, findings }: Assessment, stalls: readonly 
 function isStartAwaited({ findings }: Assessment): boolean {
   const exited = listExitedMembers(findings);
   return findings.some(
-    ({ reason }) => reason?.code === justStartedCode && !exited.includes(String(reason.facts["member"])),
+    ({ reason }) => reason?.code === justStartedCode && !exited.includes(getNamedMember(reason.facts) ?? ""),
   );
 }

@@ -2,6 +2,7 @@
 import { failoverUnfinishedCode } from "../../../contract/logic/findings";
 import { actsOnMember } from "../../../contract/logic/run-effects";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
+import type { FencedFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import { quoteShellArgs } from "../../remote/ssh/quote";
 import { createDeclaredFinding } from "./declared";
@@ -48,6 +49,6 @@ export function markFenced(finding: Finding, { runs, isFence }: Pick<Scene, "run
   if (run === undefined) return finding;
   // If the fence is what stopped the server, nothing else caused that.
   const { diagnosis: _diagnosis, ...undiagnosed } = finding;
-  const facts = { ...finding.facts, member: subject.member, fencedAt: run.approvedAt };
+  const facts = { ...finding.facts, member: subject.member, fencedAt: run.approvedAt } satisfies FencedFacts;
   return { ...(firstSeenAt > run.approvedAt ? undiagnosed : finding), facts };
 }

@@ -1,8 +1,10 @@
 // What a host that cannot be reached means for the findings about it, and about a suspected outage.
+import { getNamedNode } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import { isProbablyDown } from "../../../contract/logic/findings";
 import { findSubjectHost } from "../../../contract/logic/subjects";
 import { hasFindingTrait } from "../../../contract/logic/traits";
+import type { LostHostFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import { hostUnreachableCode } from "../../../contract/model/host-codes";
 import { isAbsent } from "./memory";
@@ -42,7 +44,11 @@ function nameLostHosts(outage: Finding, hostFindings: readonly Finding[]): Findi
   const reason = hostFindings[0]?.reason;
   if (reason === undefined) return outage;
   const nodes = hostFindings.flatMap(({ subject }) => (subject.kind === "node" ? [subject.node] : []));
-  return { ...outage, reason, facts: { ...outage.facts, lostHosts: nodes.join(", "), lostHostCount: nodes.length } };
+  return {
+    ...outage,
+    reason,
+    facts: { ...outage.facts, lostHosts: nodes.join(", "), lostHostCount: nodes.length } satisfies LostHostFacts,
+  };
 }
 
 /**
@@ -61,7 +67,7 @@ function confirmLaterOutage(finding: Finding, scene: Scene): Finding {
 /** The server's error is the host's, or names that host, as it does if the host is a jump host. */
 export function keepsFromReading(host: Finding, { subject, reason }: Finding): boolean {
   if (subject.kind !== "member" || reason === undefined || host.subject.kind !== "node") return false;
-  if (reason.code.startsWith("ssh/") && reason.facts["node"] === host.subject.node) return true;
+  if (reason.code.startsWith("ssh/") && getNamedNode(reason.facts) === host.subject.node) return true;
   return JSON.stringify(reason) === JSON.stringify(host.reason);
 }
 

@@ -3,6 +3,7 @@ import { isFindingSeenOnlyOnce } from "../../../contract/logic/findings";
 import { findPlannedStop } from "../../../contract/logic/platform";
 import { withChanges } from "../../../contract/logic/with-changes";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { DependencyFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import { hostUnreachableCode } from "../../../contract/model/host-codes";
 import { lookUpConsequences } from "../../engines/api/consequences";
@@ -66,6 +67,6 @@ function describeDependency(root: Assessment): Pick<Finding, "code" | "facts"> {
   const stop = findPlannedStop(root.findings);
   // A stopped cluster raises no alarm, so the one that it has taken down must raise its own.
   return stop === undefined
-    ? { code: "platform/DependencyDown", facts: { ...facts, rootId: root.clusterId } }
+    ? { code: "platform/DependencyDown", facts: { ...facts, rootId: root.clusterId } satisfies DependencyFacts }
     : { code: "platform/DependencyStopped", facts: { ...stop.facts, ...facts } };
 }

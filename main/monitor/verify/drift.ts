@@ -1,9 +1,11 @@
 // Compares settings between servers, with their files, and with an earlier reading.
 import { createHash } from "node:crypto";
+import { readFacts, readSubject } from "../../../contract/i18n/facts";
 import { groupBy } from "../../../contract/logic/lists";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { redact } from "../../../contract/logic/redact";
 import { formatNameList } from "../../../contract/logic/verdicts";
+import type { ShortfallFacts } from "../../../contract/model/finding-facts";
 import { driftConsequenceSchema, type DriftEntry } from "../../../contract/model/verification";
 import type { DetectedProblem } from "../../engines/api/rules";
 import type { SettingRules, SettingValues } from "../../engines/shared/verify/api";
@@ -155,14 +157,15 @@ export function listDrift(
     const same = between.find((one) => one.setting === setting);
     if (same !== undefined) entries.delete(same);
     // A difference that is not about one setting has only an internal name, so it goes by its members.
-    const isSetting = same !== undefined || group[0].facts["setting"] !== undefined;
+    const isSetting = same !== undefined || readSubject(group[0].facts).setting !== undefined;
     const members = group.flatMap(({ subject }) => ("member" in subject ? [subject.member] : []));
     entries.add({
       code: same?.code ?? computeCode(findings),
       kind: "between-servers",
       setting: isSetting ? setting : formatNameList([...new Set(members)]),
       consequence: findConsequence(rules, setting) === "data" ? "data" : "failover",
-      details: same?.details ?? group.map(({ facts }) => ({ code: String(facts["shortfall"]), facts })),
+      details:
+        same?.details ?? group.map(({ facts }) => ({ code: readFacts<ShortfallFacts>(facts).shortfall ?? "", facts })),
       findings,
       ...(same?.holdings !== undefined && { holdings: same.holdings }),
     });

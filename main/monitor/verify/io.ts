@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
+import { readFacts, type ErrorFacts, getProblemText } from "../../../contract/i18n/facts";
 import type { Message } from "../../../contract/i18n/message";
 import { redactAll } from "../../../contract/logic/redact";
 import type { DataIo, SendQuery } from "../../engines/shared/verify/api";
@@ -21,8 +22,9 @@ export function describeWithoutData(error: unknown, node: string): Message {
     error instanceof ParseError ? new ParseError(error.what, "…") : error,
     node,
   );
-  const mayQuoteData = code === "wire/statement-failed" || code === "wire/garbled" || facts["service"] === "Redis";
-  const problem = String(facts["problem"] ?? "").replace(/(['"])(?![a-z_|]+' command).*\1/s, "…");
+  const mayQuoteData =
+    code === "wire/statement-failed" || code === "wire/garbled" || readFacts<ErrorFacts>(facts).service === "Redis";
+  const problem = getProblemText(facts).replace(/(['"])(?![a-z_|]+' command).*\1/s, "…");
   return redactAll({ code, facts: mayQuoteData ? { ...facts, problem } : facts });
 }
 

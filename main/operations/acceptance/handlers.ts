@@ -1,3 +1,4 @@
+import { readSubject } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildSubjectKey, getSubjectKind } from "../../../contract/logic/acceptance";
 import type { Acceptance } from "../../../contract/model/accepted-warnings";
@@ -110,7 +111,7 @@ export function createAcceptanceHandlers(
 function nameInLog({ key, code, title }: Acceptance): string {
   const kind = getSubjectKind(key);
   if (kind === "warning") return code;
-  if (kind === "difference") return `accepted difference: ${title?.facts["setting"] ?? code}`;
+  if (kind === "difference") return `accepted difference: ${readSubject(title?.facts).setting ?? code}`;
   return `accepted ${kind}: ${code}`;
 }
 

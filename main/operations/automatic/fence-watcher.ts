@@ -1,6 +1,8 @@
+import { readFacts } from "../../../contract/i18n/facts";
 import type { AutoRecoveryRecord } from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { SettledFenceFacts } from "../../../contract/model/message-facts";
 import type { Concern } from "../../reporting/alerts/reminders";
 import { listFenceAttempts, type OldLeaderAwaitingFencing } from "../../recovery/runner/journal/deferred-fences";
 import type { RecoveryRunner } from "../../recovery/runner/runner";
@@ -239,7 +241,9 @@ function wasFenceResolved(deps: PendingFencingWatcherDeps, { member, failover }:
       .records()
       .some(
         ({ target, reason }) =>
-          target === member && reason?.code === fenceResolvedCode && reason.facts["runId"] === failover.runId,
+          target === member &&
+          reason?.code === fenceResolvedCode &&
+          readFacts<SettledFenceFacts>(reason.facts).runId === failover.runId,
       );
   } catch (error) {
     // If the audit log is unreadable, log the error and assume that the server still needs fencing. The assumption is
@@ -250,7 +254,7 @@ function wasFenceResolved(deps: PendingFencingWatcherDeps, { member, failover }:
 }
 
 function describeResolvedFence({ member, failover }: OldLeaderAwaitingFencing): Message {
-  return createMessage(fenceResolvedCode, { member, runId: failover.runId });
+  return createMessage(fenceResolvedCode, { member, runId: failover.runId } satisfies SettledFenceFacts);
 }
 
 function logDecision(

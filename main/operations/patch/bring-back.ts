@@ -1,4 +1,5 @@
 // Returns hosts to service, after their work or after a failure. One part that fails does not keep the others down.
+import { getNamedMember } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ComposedRecovery } from "../../recovery/runner/plan/composed";
 import {
@@ -145,7 +146,7 @@ async function haltWithoutMounts(
   } catch (error) {
     if (!(error instanceof Halt)) throw error;
     for (const { name, message } of error.notes) {
-      const isExplained = message.code === "recovery/wrong-role" && lacksMount(message.facts["member"]);
+      const isExplained = message.code === "recovery/wrong-role" && lacksMount(getNamedMember(message.facts));
       notes.push({ name, message: isExplained ? createMessage("patch/ran-without-data", message.facts) : message });
     }
   }

@@ -1,4 +1,5 @@
 // Asks the predictor what the absence of some hosts would do, and judges what a plan declares.
+import { readSubject } from "../../../contract/i18n/facts";
 import { getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { doesHarm } from "../../../contract/logic/consequences";
@@ -53,5 +54,8 @@ export function listLastingHarms({
 }: Plan): readonly { readonly key: string; readonly message: Message }[] {
   return warnings
     .filter((one) => doesHarm(one, "now"))
-    .map((message) => ({ message, key: JSON.stringify([clusterId, message.code, message.facts["name"] ?? null]) }));
+    .map((message) => ({
+      message,
+      key: JSON.stringify([clusterId, message.code, readSubject(message.facts).name ?? null]),
+    }));
 }

@@ -1,8 +1,10 @@
 // Decides which hosts go, and in which waves.
 import { createHash } from "node:crypto";
+import { readFacts } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import { removeDuplicates } from "../../../contract/logic/lists";
 import { hasRecoveryTrait, hasRoleTrait } from "../../../contract/logic/traits";
+import type { UnmonitoredDutyFacts } from "../../../contract/model/message-facts";
 import type { LeaderMove, PatchPlan, PatchWork } from "../../../contract/model/patch";
 import { listOtherDuties, type LossScene } from "../readiness/loss";
 import type { HostFacts, PatchFacts } from "./collect";
@@ -174,7 +176,11 @@ function listDutyLimits({ duties = [], observed }: LossScene, hosts: readonly Ju
     // The outage of a cluster that has a server on the host is measured with that server's.
     if (effect === "none" || cluster?.members.some((one) => one.node === node)) return [];
     const cause = createMessage("patch/reboot-of", { node });
-    return { node, name: cluster?.name ?? String(message.facts["servers"]), message: cause };
+    return {
+      node,
+      name: cluster?.name ?? readFacts<UnmonitoredDutyFacts>(message.facts).servers ?? "",
+      message: cause,
+    };
   });
   const jumps = own.flatMap(({ node, hosts: behind }) => (behind === undefined ? [] : { node, hosts: [...behind] }));
   return { ...(casualties.length > 0 && { casualties }), ...(jumps.length > 0 && { jumps }) };

@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import { isActive, isUnfinished } from "../../../contract/logic/operation";
 import { findTakeOut } from "../../../contract/logic/patch";
@@ -92,7 +93,7 @@ function reopen(patch: StoredPatch, scene: LossScene): StoredPatch {
   const wasSeen = ({ name, message, crashed }: Fault): boolean =>
     patch.problems
       .filter((one) => one.name === name)
-      .some(({ message: { code, facts } }) => code === message.code || (crashed && facts["member"] === crashed));
+      .some(({ message: { code, facts } }) => code === message.code || (crashed && getNamedMember(facts) === crashed));
   const seen = listFaults(scene).filter((one) => one.downOn === undefined && wasSeen(one));
   const knownFaults = [...patch.knownFaults, ...seen.map(({ key }) => key)];
   return { ...reopenRecord(patch), isOwing: undefined, knownFaults };

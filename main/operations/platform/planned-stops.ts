@@ -1,3 +1,4 @@
+import { getNamedMember, readSubject } from "../../../contract/i18n/facts";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { PlannedStop } from "../../../contract/model/platform";
 import type { RecoveryOptionValues, RunRecord } from "../../../contract/model/recovery";
@@ -21,9 +22,9 @@ export function applyRunToStop(stop: PlannedStop | undefined, run: RunRecord): P
   if (!isStartOrStop(run) || run.acknowledgement !== null) return stop;
   if (!hasRecoveryTrait(run, "cluster-stop")) return stop && applyStart(stop, run);
   if (!run.steps.some(wasStepSent)) return stop;
-  const members = run.goal.flatMap(({ facts: { member } }) => (typeof member === "string" ? [member] : []));
+  const members = run.goal.flatMap(({ facts }) => getNamedMember(facts) ?? []);
   const saved = run.steps.flatMap(({ step: { task }, result }) => {
-    const path = result?.facts["path"];
+    const path = readSubject(result?.facts).path;
     return task?.kind === "save-job" && typeof path === "string" ? [[task.job, path] as const] : [];
   });
   return {

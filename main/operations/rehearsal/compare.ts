@@ -1,4 +1,5 @@
 // Decides whether a cluster is as it was before a rehearsal.
+import { readSubject } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildTopology } from "../../../contract/logic/build-topology";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
@@ -67,7 +68,7 @@ function listChangedSettings(before: ClusterState, after: ClusterState, hasSameL
       const old = before.settings.find(({ member }) => member === server.member);
       return old === undefined ? [] : listSettingChanges(old.values, server, rules);
     })
-    .filter(({ facts }) => hasSameLeader || rules.perRole?.test(String(facts["setting"])) !== true);
+    .filter(({ facts }) => hasSameLeader || rules.perRole?.test(String(readSubject(facts).setting)) !== true);
 }
 
 /** A host's load or an old backup is not the rehearsal's doing. */

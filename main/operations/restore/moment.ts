@@ -2,6 +2,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { restoreReach } from "../../../contract/logic/restore";
 import type { Backup } from "../../../contract/model/backups";
+import type { DoubtFacts } from "../../../contract/model/message-facts";
 import type { RestoreMoment } from "../../../contract/model/restore";
 import { findDoubtfulCommit, type DoubtfulCommit } from "./binary-log";
 import { findLiveLog, findReplicaFile, listBackupSet, listRestorable } from "./choose";
@@ -141,7 +142,7 @@ function settleDoubt(
   }
   throw new Question(
     createMessage("restore/doubt", facts),
-    createMessage("restore/doubt.leave", { transaction: doubt.transaction }),
-    createMessage("restore/doubt.keep", { transaction: keepAll }),
+    createMessage("restore/doubt.leave", { transaction: doubt.transaction } satisfies DoubtFacts),
+    createMessage("restore/doubt.keep", { transaction: keepAll } satisfies DoubtFacts),
   );
 }

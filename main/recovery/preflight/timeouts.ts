@@ -1,3 +1,4 @@
+import { getNamedNode } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { RecoveryActionPreflightResult } from "../../../contract/model/preflight";
 import type { Reading } from "../../remote/probe/probe";
@@ -23,7 +24,7 @@ export function withholdVerdictsAfterTimeout(
   const blockers = results.recoveries.flatMap(({ checks }) => checks.flatMap((check) => check.blockers));
   const nodes = new Set([
     ...members.filter(hasTimedOut).map(({ memberConfig }) => memberConfig.node),
-    ...blockers.filter(isTimeout).map(({ facts }) => String(facts["node"])),
+    ...blockers.filter(isTimeout).map(({ facts }) => getNamedNode(facts) ?? ""),
   ]);
   if (nodes.size === 0) return results;
   return {

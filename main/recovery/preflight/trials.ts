@@ -1,4 +1,5 @@
 // Decides which recommended recoveries need a trial plan, and marks those that a trial has ruled out.
+import { getNamedMember } from "../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { leadsTo } from "../../../contract/logic/consequences";
 import { getShownLevel, listRootCauseFindings, strandedWritesCode } from "../../../contract/logic/findings";
@@ -30,7 +31,7 @@ export function listReasonsAgainst(trial: PlanResponse, target: string): readonl
   // A lost connection or an unanswered prompt says nothing about the next attempt.
   if (trial.state === "refused") return trial.objections.filter(({ code }) => !code.startsWith("ssh/"));
   return trial.plan.warnings
-    .filter((warning) => leadsTo(warning, "start-fails now") && warning.facts["member"] === target)
+    .filter((warning) => leadsTo(warning, "start-fails now") && getNamedMember(warning.facts) === target)
     .map(({ code, facts }) => ({ code, facts }));
 }
 
@@ -90,6 +91,6 @@ function markRefusals(assessment: Assessment, results: TrialResults): Assessment
 /** They rule out a rejoin without a trial. */
 function listStrandedWrites({ findings }: Assessment, member: string): readonly Message[] {
   return findings
-    .filter(({ code, facts }) => code === strandedWritesCode && facts["member"] === member)
+    .filter(({ code, facts }) => code === strandedWritesCode && getNamedMember(facts) === member)
     .map(({ code, facts }) => ({ code, facts }));
 }

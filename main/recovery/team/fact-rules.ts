@@ -3,6 +3,7 @@ import { type Message, type MessageCode, createMessage } from "../../../contract
 import { cooldownMs } from "../../../contract/logic/run-caveat";
 import { findCurrentSave } from "../../../contract/logic/saved-writes";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { StrandedFacts } from "../../../contract/model/finding-facts";
 import type { Finding, FindingCode } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Maintenance } from "../../../contract/model/maintenance";
@@ -102,7 +103,7 @@ function describeRun(fact: HostFactOf<"run">): Message["facts"] {
 function describeStranded(
   { key, content: { successor, lostCount, unit, command, isDoubted } }: HostFactOf<"stranded">,
   member: string,
-): Message["facts"] {
+): StrandedFacts {
   const headline = isDoubted ? "team/stranded.keys-doubted" : "team/stranded.keys";
   const wording = unit === "keys" && { unit, headline, remedy: "team/stranded.keys.repair" };
   return {

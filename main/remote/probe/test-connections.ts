@@ -1,5 +1,6 @@
 // The one test of whether a host can connect to a port. It starts no process.
 import type { Duplex } from "node:stream";
+import { getProblemText } from "../../../contract/i18n/facts";
 import { settlesWithin } from "../../base/settles-within";
 import type { HostSshClient } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
@@ -49,7 +50,7 @@ export async function testConnection(
 export function classifyDialError(error: unknown): ConnectionOutcome {
   if (!(error instanceof SshError)) return "unknown";
   if (error.kind === "forwarding-refused") return "forbidden";
-  return error.kind === "dial-refused" ? parseDialProblem(String(error.facts["problem"])) : "unknown";
+  return error.kind === "dial-refused" ? parseDialProblem(getProblemText(error.facts)) : "unknown";
 }
 
 async function closeTestConnection(stream: Duplex, node: string, protocol?: GreetingProtocol): Promise<void> {

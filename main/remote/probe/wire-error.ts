@@ -1,3 +1,4 @@
+import { getProblemCode, getProblemText } from "../../../contract/i18n/facts";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 
 /**
@@ -53,6 +54,6 @@ export class ServiceProtocolError extends Error {
 }
 
 /** Judges the facts of a PostgreSQL error. Even a login needs a lock. The code alone also stands for a process that lacks memory. */
-export function isLockTableFull({ code, problem }: Readonly<Record<string, unknown>>): boolean {
-  return code === "53200" && problem === "out of shared memory";
+export function isLockTableFull(facts: Message["facts"]): boolean {
+  return getProblemCode(facts) === "53200" && getProblemText(facts) === "out of shared memory";
 }

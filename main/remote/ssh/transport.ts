@@ -1,5 +1,7 @@
 import type { Duplex, Readable } from "node:stream";
+import { readFacts } from "../../../contract/i18n/facts";
 import type { Login } from "../../../contract/model/inventory";
+import type { FileFacts } from "../../../contract/model/message-facts";
 import type { TerminalSize } from "../../../contract/model/terminal";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { DialTarget } from "./access";
@@ -184,7 +186,9 @@ export function explainUnsupportedAuthMethod(error: SshError, choice: SshClientC
 export function inferNeedForSystemSsh(error: SshError): ReasonToUseSystemSsh | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
-  return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;
+  return error.kind === "key-needs-system-ssh"
+    ? { kind: "security-key", key: readFacts<FileFacts>(error.facts).file ?? "" }
+    : null;
 }
 
 /** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED in RFC 4254. */

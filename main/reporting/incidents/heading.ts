@@ -1,5 +1,7 @@
+import { readFacts } from "../../../contract/i18n/facts";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { IncidentDetails } from "../../../contract/model/history/incident";
+import type { LostAmountFacts } from "../../../contract/model/message-facts";
 import type { KeyFigure, PageHeading, TonedText } from "../report/first-page/model";
 import type { ReportFormatter } from "../report/formatter";
 
@@ -41,7 +43,7 @@ function describeLoss(
   { summary, state }: IncidentDetails,
 ): TonedText {
   const { code, facts = {} } = summary.at(-1) ?? {};
-  const formatAmount = (): string => translateMessage({ code: String(facts["amount"]), facts });
+  const formatAmount = (): string => translateMessage({ code: readFacts<LostAmountFacts>(facts).amount ?? "", facts });
   if (code === "incident/lost.exactly") return { text: formatAmount(), tone: "critical" };
   if (code === "incident/lost.at-least")
     return { text: translate("report/at-least", { amount: formatAmount() }), tone: "critical" };

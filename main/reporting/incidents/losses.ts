@@ -1,3 +1,4 @@
+import { readFacts, getNamedMember } from "../../../contract/i18n/facts";
 import { createMessage } from "../../../contract/i18n/message";
 import { getFindingKind, hasRoleTrait, hasRecoveryTrait, hasTrait } from "../../../contract/logic/traits";
 import { dataLostCode, getFindingMessage, listDownMembers, strandedWritesCode } from "../../../contract/logic/findings";
@@ -17,6 +18,7 @@ import { findSavedWrites } from "../../../contract/logic/saved-writes";
 import { hasChangedLeader } from "../../../contract/logic/statements/client-redirect";
 import { isWayBack } from "../../../contract/logic/suggested-actions";
 import { listFindingSpans } from "../../../contract/logic/timeline";
+import type { StrandedFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import type { IncidentRecord, IncidentStatement, LossMeasurement } from "../../../contract/model/history/incident";
 import type { LossTotal } from "../../../contract/model/history/period";
@@ -208,9 +210,9 @@ function listComparisons(
   const stranded = listFindingSpans(part.history).find(
     ({ finding: { code, facts }, fromMs }) =>
       code === strandedWritesCode &&
-      facts["isDoubted"] === undefined &&
-      facts["member"] === member &&
-      facts["successor"] === successor &&
+      readFacts<StrandedFacts>(facts).isDoubted === undefined &&
+      getNamedMember(facts) === member &&
+      readFacts<StrandedFacts>(facts).successor === successor &&
       fromMs >= leader.atMs &&
       fromMs <= part.outage.aftermathUntilMs,
   );
@@ -219,12 +221,20 @@ function listComparisons(
     ...{ member, successor, measuredMs, count, unit: "transactions" },
     doubts: isLowerBound && count > 0 ? [createMessage("incident/loss.lower-bound")] : [],
   });
-  const unit: LossComparison["unit"] = stranded?.finding.facts["unit"] === "keys" ? "keys" : "transactions";
+  const unit: LossComparison["unit"] =
+    readFacts<StrandedFacts>(stranded?.finding.facts).unit === "keys" ? "keys" : "transactions";
   const [start] = listReturnRuns(part, leader).filter((run) => hasStartedReplaced(run, member));
   const atStart = (start?.comparisons ?? []).filter((one) => one.successor === successor || one.count === null);
   const own = [...(findPromotingRun(part, leader)?.comparisons ?? []), ...atStart];
   return mergeComparisons([
-    ...(stranded ? [{ ...fromCount(Number(stranded.finding.facts["lostCount"]), stranded.fromMs, true), unit }] : []),
+    ...(stranded
+      ? [
+          {
+            ...fromCount(readFacts<StrandedFacts>(stranded.finding.facts).lostCount ?? NaN, stranded.fromMs, true),
+            unit,
+          },
+        ]
+      : []),
     ...(measured
       ? [measured.comparison ?? fromCount(measured.transactionCount, measured.measuredMs, measured.isLowerBound)]
       : []),

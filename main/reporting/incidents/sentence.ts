@@ -5,6 +5,7 @@ import { describeLength, nameOutage } from "../../../contract/logic/statements/i
 import { getFindingKind } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { Finding } from "../../../contract/model/health";
+import type { LostAmountFacts } from "../../../contract/model/message-facts";
 import { isOldFailure, listFailures } from "./causes";
 import type { IncidentContext, IncidentPart } from "./group";
 import { storesData, listIncidentLosses } from "./losses";
@@ -94,5 +95,5 @@ function describeLoss(context: IncidentContext): Message | null {
   return createMessage(isExact ? "incident/lost.exactly" : "incident/lost.at-least", {
     amount: `incident/amount.${unit}`,
     count,
-  });
+  } satisfies LostAmountFacts);
 }

@@ -1,8 +1,10 @@
 import { Alert, Button, Modal } from "@mantine/core";
 import { useState, type ReactElement } from "react";
+import { readFacts } from "../../../contract/i18n/facts";
 import type { Message } from "../../../contract/i18n/message";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { DoubtFacts } from "../../../contract/model/message-facts";
 import type { Plan } from "../../../contract/model/recovery";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
@@ -114,7 +116,7 @@ interface RefusalProps {
 
 function RefusalLine({ reason, choose }: RefusalProps): ReactElement {
   const { t, translateMessage } = useTranslator();
-  const pick = (): void => choose(String(reason.facts["transaction"]));
+  const pick = (): void => choose(readFacts<DoubtFacts>(reason.facts).transaction ?? "");
   if (reason.code === "restore/doubt.leave" || reason.code === "restore/doubt.keep")
     return (
       <Button variant="default" size="xs" mr="xs" onClick={pick}>

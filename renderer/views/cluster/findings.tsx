@@ -1,6 +1,7 @@
 import { Button } from "@mantine/core";
 import { IconArrowRight, IconChevronDown, IconSearch, IconTool } from "@tabler/icons-react";
 import { Fragment, type ReactElement, type ReactNode } from "react";
+import { getNamedNode } from "../../../contract/i18n/facts";
 import { isActivityFinding } from "../../../contract/logic/activity-text";
 import {
   listSuggestedActions,
@@ -352,7 +353,7 @@ function FindingDetails({
     return has(one.code) ? translateMessage(one) : "";
   };
   const remedy = getFindingText("remedy");
-  const node = String(finding.facts["node"]);
+  const node = getNamedNode(finding.facts) ?? "";
   return (
     <>
       {remedyPlace === "shown" && remedy !== "" && <p style={{ marginTop: 4 }}>{remedy}</p>}

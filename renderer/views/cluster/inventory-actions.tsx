@@ -1,8 +1,10 @@
 // The buttons of the findings that are settled by changing what Evenkeel has saved, and not the cluster.
 import { Button, Group, Loader, Modal, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement, type ReactNode } from "react";
+import { getNamedNode, readFacts, getNamedMember } from "../../../contract/i18n/facts";
 import type { RequestName } from "../../../contract/ipc/channels";
 import { failoverUnfinishedCode } from "../../../contract/logic/findings";
+import type { WordingFacts, ContradictionFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import type { Login } from "../../../contract/model/inventory";
 import type { HostKeys } from "../../../contract/model/ssh/host-keys";
@@ -36,10 +38,10 @@ export function InventoryActions({ clusterId, finding }: FindingProps): ReactEle
   if (suspendedPromptCodes.includes(reason?.code ?? "")) return <AskAgain clusterId={clusterId} />;
   if (code === "discover/SettingsContradicted") return <SettleSettings clusterId={clusterId} finding={finding} />;
   if (code === failoverUnfinishedCode)
-    return <RetireHost clusterId={clusterId} node={String(facts["node"])} isUnfenced />;
-  if (subject.kind === "node" && facts["remedy"] === "discover/remedy.retire")
+    return <RetireHost clusterId={clusterId} node={getNamedNode(facts) ?? ""} isUnfenced />;
+  if (subject.kind === "node" && readFacts<WordingFacts>(facts).remedy === "discover/remedy.retire")
     return <RetireHost clusterId={clusterId} node={subject.node} />;
-  if (subject.kind === "node" && facts["remedy"] === "discover/remedy.host-key")
+  if (subject.kind === "node" && readFacts<WordingFacts>(facts).remedy === "discover/remedy.host-key")
     return <ReviewHostKey clusterId={clusterId} node={subject.node} />;
   return <UnmonitoredMemberActions clusterId={clusterId} code={code} />;
 }
@@ -85,12 +87,10 @@ function DialogButton({ title, needs, children }: DialogButtonProps): ReactEleme
 
 function SettleSettings({ clusterId, finding: { facts } }: FindingProps): ReactElement {
   const { t } = useTranslator();
-  const entered = String(facts["entered"] ?? "")
-    .split(" ")
-    .filter(Boolean);
+  const entered = (readFacts<ContradictionFacts>(facts).entered ?? "").split(" ").filter(Boolean);
   const takeServerValues = (): void => {
     const change = Object.fromEntries(entered.map((name) => [name, null]));
-    void unwrapOrShowError(request("settings:change", { clusterId, members: [String(facts["member"])], change }));
+    void unwrapOrShowError(request("settings:change", { clusterId, members: [getNamedMember(facts) ?? ""], change }));
   };
   return (
     <Group gap="xs">

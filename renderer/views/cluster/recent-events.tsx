@@ -1,7 +1,9 @@
 import { Alert } from "@mantine/core";
 import type { ReactElement } from "react";
+import { readFacts } from "../../../contract/i18n/facts";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import type { Assessment } from "../../../contract/model/assessment";
+import type { WordingFacts } from "../../../contract/model/finding-facts";
 import { useTranslator } from "../../i18n/translator";
 
 /** Lists the crashes that have ended by themselves. They leave the cluster healthy, so they stand below its banner. */
@@ -16,7 +18,7 @@ export function RecentEvents({ events = [] }: Pick<Assessment, "events">): React
           role="status"
           title={translateMessage(getFindingMessage(event, has))}
         >
-          {t(String(event.facts["advice"]))}
+          {t(readFacts<WordingFacts>(event.facts).advice ?? "")}
         </Alert>
       ))}
     </>

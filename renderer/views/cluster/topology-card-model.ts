@@ -1,3 +1,4 @@
+import { getNamedNode } from "../../../contract/i18n/facts";
 import { inMaintenanceCode, isSideEffect, listDownMembers } from "../../../contract/logic/findings";
 import { compareSeverity } from "../../../contract/logic/level";
 import { hasRecoveryTrait, hasRoleTrait, hasTrait } from "../../../contract/logic/traits";
@@ -15,7 +16,7 @@ export function listTopologyMembers({ members, nodes, findings }: Assessment): r
   const isPlannedStop = findPlannedStop(findings) !== undefined;
   // A window stands for the finding of a server that was stopped in order, but not for that of a crash.
   const isInMaintenance = (node: string): boolean =>
-    findings.some(({ code, facts }) => code === inMaintenanceCode && facts["node"] === node);
+    findings.some(({ code, facts }) => code === inMaintenanceCode && getNamedNode(facts) === node);
   const lostHosts = new Set(
     findings.flatMap(({ subject, isCorroborated }) =>
       subject.kind === "node" && isCorroborated ? [subject.node] : [],

@@ -10,6 +10,7 @@ import {
   IconUser,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
+import { getNamedMember } from "../../../contract/i18n/facts";
 import { getShownLevel } from "../../../contract/logic/findings";
 import { assessRunLoss } from "../../../contract/logic/data-loss";
 import { findClientRedirect } from "../../../contract/logic/statements/client-redirect";
@@ -66,7 +67,7 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
   const lag = useFailoverTargetLagText(assessment, run, run.approvedAt);
   const took = formatValueWithUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
   // The headline is the first goal about the run's target. A failover's goal may begin with the old leader's fence.
-  const main = run.goal.find(({ facts }) => facts["member"] === run.target);
+  const main = run.goal.find(({ facts }) => getNamedMember(facts) === run.target);
   const goal = main === undefined ? run.goal : [main, ...run.goal.filter((one) => one !== main)];
   const isUndone = run.state === "undone";
   const caveat = findSuccessCaveat(run);

@@ -1,6 +1,8 @@
 import { Button } from "@mantine/core";
 import type { ReactElement } from "react";
+import { readFacts } from "../../../contract/i18n/facts";
 import type { IncidentTask } from "../../../contract/model/history/incident";
+import type { HostCommandFacts } from "../../../contract/model/message-facts";
 import { request } from "../../api";
 import { CommandBlock } from "../../components/command-block";
 import { FoldedLine } from "../../components/folded-line";
@@ -44,7 +46,7 @@ export function TaskList({
 /** Opens the commands that a task's sentences quote. Those for one host and program go into one terminal. */
 function QuotedCommands({ task: { clusterId, messages } }: { readonly task: IncidentTask }): ReactElement {
   const quoted = messages.flatMap(({ code, facts }) =>
-    code === "investigate/on-host" && facts["place"] !== "elsewhere" ? [facts] : [],
+    code === "investigate/on-host" && readFacts<HostCommandFacts>(facts).place !== "elsewhere" ? [facts] : [],
   );
   return (
     <>

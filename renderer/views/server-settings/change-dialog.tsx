@@ -1,5 +1,6 @@
 import { Checkbox, Modal, MultiSelect, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
+import { readSubject } from "../../../contract/i18n/facts";
 import { requestChange } from "../../../contract/logic/setting-change";
 import type { SettingsTable } from "../../../contract/model/server-settings";
 import { request } from "../../api";
@@ -59,7 +60,7 @@ function ChangeForm({ clusterId, table, topic, row, close }: ChangeDialogProps):
       if (!reply.ok) return reply;
       const [objection] = reply.value.state === "refused" ? reply.value.objections : [];
       if (objection === undefined) return navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
-      const field = "value" in objection.facts ? "value" : "";
+      const field = readSubject(objection.facts).value !== undefined ? "value" : "";
       return { ok: false, sentence: { ...objection, facts: { ...objection.facts, field } } };
     },
   });

@@ -1,3 +1,4 @@
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { describeBackupSource, findLastSuccess, listBackupFacts } from "../../../../contract/logic/backups";
 import { getFindingCause, getFindingMessage } from "../../../../contract/logic/findings";
@@ -9,6 +10,7 @@ import {
   type BackupStatus,
 } from "../../../../contract/model/backups";
 import { describeAcceptance, getAcceptanceTerms } from "../../../../contract/logic/acceptance";
+import type { BackupFacts } from "../../../../contract/model/finding-facts";
 import { quoteShellArgs } from "../../../remote/ssh/quote";
 import {
   failCommand,
@@ -132,7 +134,7 @@ async function showBackups(context: CommandContext, name: string): Promise<numbe
       return {
         code: finding.code,
         level: finding.level,
-        source: finding.facts["name"],
+        source: readFacts<BackupFacts>(finding.facts).name,
         text: translate(getFindingMessage(finding, isKnownMessageCode)),
         cause: cause && translate(cause),
         remedy: translate(getFindingMessage(finding, isKnownMessageCode, "remedy")),
@@ -142,7 +144,7 @@ async function showBackups(context: CommandContext, name: string): Promise<numbe
     .filter(({ finding }) => finding.code.startsWith("backup/"))
     .map(({ finding, acceptance }) => ({
       code: finding.code,
-      source: finding.facts["name"],
+      source: readFacts<BackupFacts>(finding.facts).name,
       text: translate(getFindingMessage(finding, isKnownMessageCode)),
       acceptance: getAcceptanceTerms(acceptance),
     }));

@@ -1,11 +1,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RequestOutput } from "../../../../contract/ipc/channels";
 import type { ConfigChange, ConfigContent, ConfigRemark } from "../../../../contract/ipc/requests/config";
 import { groupBy } from "../../../../contract/logic/lists";
 import { allowsAutomaticFailover } from "../../../../contract/logic/start-check";
 import type { ClusterSummary } from "../../../../contract/model/assessment";
+import type { ExpectationFacts } from "../../../../contract/model/message-facts";
 import { attachSocketName, defaultAttachDirectory } from "../../attach/tickets";
 import type { ConfigFile } from "../../config/yaml-file";
 import { isJournalInUse } from "../../../base/ipc/control-client";
@@ -195,7 +197,10 @@ function advise({ path, message }: ConfigRemark): readonly Message[] {
   const ownCode = `config/advice.${code.replace("/", ".")}`;
   if (isKnownMessageCode(ownCode)) return [{ code: ownCode, facts }];
   if (code !== "config/unknown-key") return [message];
-  const corrections = suggestCorrections(String(path.at(-1)), String(facts["expected"]).split(", "));
+  const corrections = suggestCorrections(
+    String(path.at(-1)),
+    (readFacts<ExpectationFacts>(facts).expected ?? "").split(", "),
+  );
   return corrections.length > 0 ? [createMessage("config/mistyped-key"), ...corrections] : [message];
 }
 

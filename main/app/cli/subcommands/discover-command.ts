@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { getNamedNode } from "../../../../contract/i18n/facts";
 import type {
   AddressToHostMap,
   MemberChangeSinceDiscovery,
@@ -74,7 +75,7 @@ function listRemovedMembers(saved: readonly MemberSettings[], names: readonly st
 
 /** A host that loses all its members is expected not to answer. */
 function isAboutRetiredHost({ facts }: Message, saved: readonly MemberSettings[], removed: readonly string[]): boolean {
-  const onHost = saved.filter(({ node }) => node === facts["node"]);
+  const onHost = saved.filter(({ node }) => node === getNamedNode(facts));
   return onHost.length > 0 && onHost.every(({ member }) => removed.includes(member));
 }
 

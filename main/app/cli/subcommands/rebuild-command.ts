@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isActive } from "../../../../contract/logic/operation";
 import { isZoneName } from "../../../../contract/logic/restore-time";
@@ -94,7 +95,7 @@ export async function continueRebuild(context: CommandContext, { operationId, ti
     return continued.ok ? operationId : continued.sentence;
   });
   if ("code" in ended) return printPlanRefusalReasons(context, [ended]);
-  return printResult(context, String(title.facts["name"]), null, ended);
+  return printResult(context, String(readSubject(title.facts).name), null, ended);
 }
 
 interface EndedRebuild {

@@ -1,3 +1,4 @@
+import { readFacts } from "../../../../contract/i18n/facts";
 import {
   getProblemLevel,
   getShortFindingMessage,
@@ -12,6 +13,7 @@ import {
   listRootCauseFindings,
   serverAtFaultCode,
 } from "../../../../contract/logic/findings";
+import type { WordingFacts } from "../../../../contract/model/finding-facts";
 import type { Finding, HealthLevel } from "../../../../contract/model/health";
 import { compareSeverity, getMostSevereLevel } from "../../../../contract/logic/level";
 import { type Message, createMessage } from "../../../../contract/i18n/message";
@@ -60,7 +62,8 @@ export const nagiosStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL"
 /** Lists what to do about a finding. For an unconfirmed one, it gives the reason why it is unconfirmed. */
 function listAdvice(finding: Finding, { name, findings }: Assessment): readonly Message[] {
   const remedy = getFindingMessage(finding, isKnownMessageCode, "remedy");
-  if (finding.reason !== undefined) return "remedy" in finding.facts ? [finding.reason, remedy] : [finding.reason];
+  if (finding.reason !== undefined)
+    return readFacts<WordingFacts>(finding.facts).remedy !== undefined ? [finding.reason, remedy] : [finding.reason];
   if (finding.expected !== undefined) return [remedy];
   if (isUninvestigated(finding, findings)) return [pointToStatus(name)];
   const diagnosis = getDiagnosis(finding, findings);

@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
@@ -19,8 +20,7 @@ import {
  */
 export function lacksAuthReplicas({ local }: CassandraNode): boolean {
   return (
-    local.kind !== "value" &&
-    /^Unable to perform auth(?:entication|orization)/.test(String(local.reason.facts["problem"]))
+    local.kind !== "value" && /^Unable to perform auth(?:entication|orization)/.test(getProblemText(local.reason.facts))
   );
 }
 

@@ -1,3 +1,4 @@
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import type { JsonFieldReader } from "../../../remote/probe/parse/json";
 import { ParseError, type Probe, type Reading } from "../../../remote/probe/probe";
 import { parseJmxBeans } from "./jvm";
@@ -26,7 +27,7 @@ const invalidQueryCode = "0x2200";
 /** Returns true if the node's version lacks the table or the role may not read it. */
 export function isTableUnavailable(reading: Reading<unknown>): boolean {
   if (reading.kind === "value") return false;
-  return reading.reason.code === "wire/permission-denied" || reading.reason.facts["code"] === invalidQueryCode;
+  return reading.reason.code === "wire/permission-denied" || getProblemCode(reading.reason.facts) === invalidQueryCode;
 }
 
 const storageService = "org.apache.cassandra.db:type=StorageService";

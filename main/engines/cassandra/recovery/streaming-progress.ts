@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { CassandraSnapshot } from "../snapshot";
 import type { StreamSession } from "../reading/streams";
@@ -16,5 +17,9 @@ export function describeStreamingProgress({ nodes }: CassandraSnapshot, fallback
   const { done, all } = sent.all > received.all ? sent : received;
   return all === 0
     ? fallback
-    : createMessage("cassandra/copying", { doneBytes: done, allBytes: all, member: fallback.facts["member"] ?? "" });
+    : createMessage("cassandra/copying", {
+        doneBytes: done,
+        allBytes: all,
+        member: getNamedMember(fallback.facts) ?? "",
+      });
 }

@@ -27,6 +27,7 @@ import {
   quorumAdapter,
 } from "../snapshot";
 import { createClusterRule, createNodeRule } from "./common";
+import type { MissingMasterFacts } from "./facts";
 
 function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspectedProblem[] {
   const { nodes, view } = snapshot;
@@ -40,7 +41,7 @@ function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspec
   const needs = quorumAdapter.quorum(snapshot) ?? countMajority(eligible.length);
   const problem = {
     subject: { kind: "cluster" },
-    facts: { needs, running: eligible.filter((one) => one.view.kind === "value").length },
+    facts: { needs, running: eligible.filter((one) => one.view.kind === "value").length } satisfies MissingMasterFacts,
     evidence: nodes.map((one) => one.view.evidence.id),
   } as const;
   if (unread.length + unmonitoredCount < needs) return [problem];

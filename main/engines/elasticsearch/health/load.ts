@@ -1,4 +1,5 @@
 // Rules about each node's disk, heap and work.
+import type { OpenFileFacts } from "../../../../contract/model/finding-facts";
 import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
 import { checkDisk } from "./diagnostics";
@@ -69,7 +70,9 @@ export const loadFindings = {
     checks: [checkFileHolder],
     find: createNodeRule(({ stats }) => {
       const { openFiles = 0, maxFiles = 0 } = getValue(stats) ?? {};
-      return maxFiles > 0 && openFiles > 0.9 * maxFiles ? { facts: { openFiles, maxFiles } } : null;
+      return maxFiles > 0 && openFiles > 0.9 * maxFiles
+        ? { facts: { openFiles, maxFiles } satisfies OpenFileFacts }
+        : null;
     }),
   },
   "elasticsearch/ScrollsNearLimit": {

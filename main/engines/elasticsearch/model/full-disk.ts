@@ -1,3 +1,4 @@
+import type { WatermarkFacts } from "../health/facts";
 import { findExceededWatermark, computeMinFreeBytes, watermarks } from "../reading/cluster-settings";
 import { getValue } from "../reading/response";
 import { type SearchSnapshot, type SearchNode, getTier } from "../snapshot";
@@ -8,7 +9,11 @@ export function findFullDisk({ settings }: SearchSnapshot, node: SearchNode) {
   const disks = (getValue(node.stats)?.dataPaths ?? []).flatMap((disk) => {
     const watermark = findExceededWatermark(settings, disk);
     if (watermark === null) return [];
-    return { ...disk, watermark, wantedBytes: Math.ceil(computeMinFreeBytes(settings, "low", disk.totalBytes) ?? 0) };
+    return {
+      ...disk,
+      watermark,
+      wantedBytes: Math.ceil(computeMinFreeBytes(settings, "low", disk.totalBytes) ?? 0),
+    } satisfies WatermarkFacts;
   });
   return disks.sort((one, other) => watermarks.indexOf(one.watermark) - watermarks.indexOf(other.watermark))[0] ?? null;
 }

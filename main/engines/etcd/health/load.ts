@@ -1,4 +1,5 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
+import type { OpenFileFacts } from "../../../../contract/model/finding-facts";
 import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
 import { slowDiskCheck, peerChecks } from "./diagnostics";
@@ -89,7 +90,7 @@ export const loadFindings = {
       if (metrics.kind !== "value") return null;
       const { openFiles, maxFiles } = metrics.value;
       if (openFiles === null || maxFiles === null || openFiles / maxFiles < filesWatchRatio) return null;
-      return { facts: { openFiles, maxFiles }, of: "metrics" };
+      return { facts: { openFiles, maxFiles } satisfies OpenFileFacts, of: "metrics" };
     }),
   },
 } satisfies FindingGroup<"etcd", EtcdSnapshot>;

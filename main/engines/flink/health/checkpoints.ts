@@ -16,6 +16,7 @@ import { classifyStorage } from "../model/storage";
 import { findStorageFault, getJobManagerGroup } from "../recovery/safety/candidates";
 import { findCheckpointDirectory, findOwnCheckpointDirectory } from "../recovery/paths";
 import { findFileSystem } from "../recovery/safety/storage-space";
+import type { StorageFacts } from "./facts";
 import { areAllTasksRunning } from "./jobs";
 import { createJobRule, describeJobProblem, createClusterRule } from "./job-rule";
 
@@ -118,7 +119,7 @@ export const checkpointFindings = {
       if (periodic === null || since.length < 2) return null;
       const directory =
         findCheckpointDirectory(remembered.checkpoint?.path) ?? configuration?.checkpointDirectory ?? "";
-      return { facts: { directory, error: since[0]?.cause ?? "" } };
+      return { facts: { directory, error: since[0]?.cause ?? "" } satisfies StorageFacts };
     }),
   },
   // The time is counted from the job's last state change, so that a job that has just restarted gets time to checkpoint.
@@ -162,7 +163,7 @@ export const checkpointFindings = {
         const nextBytes = remembered.isIncremental === false ? (periodic.statistics.completed?.sizeBytes ?? 0) : 0;
         const isUrgent = ratio >= storageUsedRatios.degraded || nextBytes > freeBytes;
         return isUrgent || ratio >= storageUsedRatios.watch
-          ? [{ isUrgent, facts: { directory, ratio, freeBytes } }]
+          ? [{ isUrgent, facts: { directory, ratio, freeBytes } satisfies StorageFacts }]
           : [];
       });
       const worst = found.find(({ isUrgent }) => isUrgent) ?? found[0];

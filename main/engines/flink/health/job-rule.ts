@@ -1,6 +1,7 @@
 import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { listActiveJobsWithMemory, nameJobInFinding, type ActiveJob } from "../model/jobs";
 import type { FlinkSnapshot, Job } from "../model/types";
+import type { JobFacts } from "./facts";
 
 export type Detection = Partial<Pick<DetectedProblem, "facts" | "level">>;
 
@@ -15,7 +16,7 @@ export function describeJobProblem(
 ): DetectedProblem {
   return {
     subject: { kind: "object", object: id, member: "" },
-    facts: { job: nameJobInFinding(snapshot, { id, name }), id, ...facts },
+    facts: { job: nameJobInFinding(snapshot, { id, name }), id, ...facts } satisfies JobFacts,
     evidence: [snapshot.reportEvidence],
     ...(level !== undefined && { level }),
   };

@@ -11,6 +11,7 @@ import type { FlinkSnapshot } from "../model/types";
 import { findHarmfulSkew, findHighestVertex, findLastingState, sumPendingRecords } from "../model/ongoing";
 import { findLatestRestorePoint, isJobLost, restartWindowMs } from "../model/remember-jobs";
 import { shrinksJobsToFit } from "../reading/options";
+import type { WaitingJobFacts } from "./facts";
 import { createJobRule, describeJobProblem, type Detection } from "./job-rule";
 
 const minute = 60_000;
@@ -142,7 +143,10 @@ export const jobFindings = {
       // Tasks that have their slots and are not running yet are restoring their state, which can take long.
       const isRestoring = state === "RUNNING" && tasks.waiting === 0;
       const level = durationMs < startGraceMs ? "watch" : isRestoring || !isStreaming(job) ? "degraded" : "critical";
-      return { level, facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } };
+      return {
+        level,
+        facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } satisfies WaitingJobFacts,
+      };
     }),
   },
   // The adaptive scheduler fits a job into the slots that exist, and then reports all its tasks as running.

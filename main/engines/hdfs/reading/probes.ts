@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseHttpResponse } from "../../../remote/probe/parse/http-response";
 import { parseJsonObject } from "../../../remote/probe/parse/json";
@@ -62,7 +63,7 @@ function parseReadiness(text: string): NameNodeFailoverReadiness {
  */
 export function getNameNodeHealthCheckError(health: Reading<true> | null): string | null {
   // Example: `HealthCheckFailedException: The NameNode has no resources available`
-  const problem = health?.kind === "failed" ? String(health.reason.facts["problem"] ?? "") : "";
+  const problem = health?.kind === "failed" ? getProblemText(health.reason.facts) : "";
   return /^HealthCheckFailedException: (.*)/.exec(problem)?.[1] ?? null;
 }
 

@@ -1,3 +1,4 @@
+import { getNamedMember, readFacts } from "../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../contract/i18n/message";
 import type { Check, CheckResult, EngineDiagnostics, Inquiry } from "../../api/investigation";
 import { parseAddress, splitCommaList } from "../../shared/hadoop/configuration";
@@ -7,6 +8,7 @@ import { checkExit } from "../../shared/investigate/check-exit";
 import { checkLinks, type Link } from "../../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
 import { listExitChecks } from "../../shared/process/exit-checks";
+import type { CompactionFacts } from "./facts";
 import { knownErrors } from "./logs";
 import { parseOldestTransaction } from "../reading/parsers";
 import { buildThriftCall, findDatabase, type DaemonKind, type hiveSettings } from "../settings";
@@ -18,7 +20,7 @@ const state = (...cause: Parameters<typeof createCause>): Promise<CheckResult> =
   Promise.resolve({ causes: [createCause(...cause)] });
 
 function findSubject({ snapshot, finding }: HiveInquiry): Daemon | null {
-  return findDaemon(snapshot, String(finding.facts["member"]));
+  return findDaemon(snapshot, getNamedMember(finding.facts) ?? "");
 }
 
 /** The settings use the short name of a principal such as `hive/hv2@EXAMPLE.COM`. */
@@ -153,7 +155,9 @@ export async function checkOpenTransaction({
   const oldest = await read(compactions.from.node, { ask, parse: parseOldestTransaction, maxBytes: 16 << 20 });
   if (oldest.kind !== "value") return { unread: [oldest.reason] };
   // Only a transaction that is older than a compaction can still read the files that it has replaced.
-  const isOlder = oldest.value !== null && oldest.value.at < nowMs - Number(finding.facts["oldestMs"]) + 10 * 60_000;
+  const isOlder =
+    oldest.value !== null &&
+    oldest.value.at < nowMs - (readFacts<CompactionFacts>(finding.facts).oldestMs ?? NaN) + 10 * 60_000;
   return oldest.value !== null && isOlder
     ? state("hive/cause.open-transaction", oldest.value)
     : state("hive/cause.no-cleaner", {});

@@ -28,6 +28,7 @@ import {
   isAddressOf,
   isFailed,
 } from "../snapshot";
+import type { CompactionFacts } from "./facts";
 
 const { each, hung, keepsRestarting, notRead } = declareDaemonFindings<HiveSnapshot, Daemon>(
   "hive",
@@ -69,7 +70,7 @@ function detectCompactions(
     count: affected.length,
     tables,
     oldestMs: affected.reduce((most, { ageMs }) => Math.max(most, ageMs), 0),
-  };
+  } satisfies CompactionFacts;
   return [{ subject: { kind: "cluster" }, facts, evidence: [compactions.evidence] }];
 }
 

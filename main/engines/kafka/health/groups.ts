@@ -19,6 +19,7 @@ import {
 import type { KafkaSnapshot } from "../snapshot";
 import { formatTruncatedList } from "../model/name-lists";
 import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../model/transactions";
+import type { GroupFacts } from "./facts";
 
 type FindingParams = Readonly<Record<string, MessageParam>>;
 
@@ -142,7 +143,7 @@ function defineGroupRule(
         : [
             {
               subject,
-              facts: { group: group.name, ...params },
+              facts: { group: group.name, ...params } satisfies GroupFacts,
               evidence: [group.evidence],
               parts: [...divideHeldBack(group, snapshot), ...divideLag(group)],
               ...(measure && { measured: measure(params) }),

@@ -1,5 +1,6 @@
 // The findings about each server's process and disks.
 import { createMessage } from "../../../../contract/i18n/message";
+import type { OpenFileFacts } from "../../../../contract/model/finding-facts";
 import type { FindingGroup } from "../../api/findings";
 import { createProbeFailureRule } from "../../shared/health/member-rule";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
@@ -13,6 +14,7 @@ import { findLeftoverThrottle } from "../recovery/placement/throttle";
 import { kafkaQuorumAdapter, listQuorumResponseIds } from "../model/quorum";
 import { getServerName, getPartitionCounts, type KafkaSnapshot } from "../snapshot";
 import { defineServerRule, cluster } from "./common";
+import type { FullDirectoryFacts } from "./facts";
 
 const diskDegradedShare = 0.95;
 const openFilesWatchShare = 0.8;
@@ -112,7 +114,11 @@ export const serverStateFindings = {
       const [fullest] = shares.sort((one, other) => other.used - one.used);
       if (fullest === undefined || fullest.used < maxDiskUsageShare) return null;
       const { path, freeBytes, used } = fullest;
-      return { facts: { path, freeBytes }, level: used < diskDegradedShare ? "watch" : "degraded", of: "directories" };
+      return {
+        facts: { path, freeBytes } satisfies FullDirectoryFacts,
+        level: used < diskDegradedShare ? "watch" : "degraded",
+        of: "directories",
+      };
     }),
   },
   "kafka/BrokerEmpty": {
@@ -145,7 +151,9 @@ export const serverStateFindings = {
     find: defineServerRule(({ usage }) => {
       if (usage.kind !== "value") return null;
       const { openFiles, maxFiles } = usage.value;
-      return openFiles < openFilesWatchShare * maxFiles ? null : { facts: { openFiles, maxFiles }, of: "usage" };
+      return openFiles < openFilesWatchShare * maxFiles
+        ? null
+        : { facts: { openFiles, maxFiles } satisfies OpenFileFacts, of: "usage" };
     }),
   },
 } satisfies FindingGroup<"kafka", KafkaSnapshot>;

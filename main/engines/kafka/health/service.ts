@@ -1,3 +1,4 @@
+import { readFacts, type ErrorFacts } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { FindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
@@ -79,7 +80,8 @@ export const availabilityFindings = {
     checks: coordinatorStuckLoadingChecks,
     find: ({ servers }) =>
       servers.flatMap(({ member, liveness, groupLists: { now, before } }): readonly DetectedProblem[] => {
-        if (now.kind === "value" || now.reason.facts["error"] !== coordinatorLoadingErrorCode) return [];
+        if (now.kind === "value" || readFacts<ErrorFacts>(now.reason.facts).error !== coordinatorLoadingErrorCode)
+          return [];
         const upMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
         const forMs = Math.min(upMs ?? 0, now.evidence.takenAt - (before ?? now).evidence.takenAt);
         const subject = { kind: "member", member } as const;

@@ -1,4 +1,6 @@
+import { readFacts } from "../../../../contract/i18n/facts";
 import { type Message, type MessageParam, createMessage } from "../../../../contract/i18n/message";
+import type { DiskFacts } from "../../../../contract/model/finding-facts";
 import type { AffectedResource } from "../../../../contract/model/health";
 import { type EngineFindings, collectInvestigations } from "../../api/findings";
 import type { Inquiry, CheckResult } from "../../api/investigation";
@@ -54,7 +56,7 @@ function createUsageRule(usedRatio: (system: FileSystem) => number): FindingRule
       const ratio = usedRatio(system);
       const { mountedOn, availableBytes } = system;
 
-      const params = { node: host.node, mountedOn, ratio, availableBytes };
+      const params = { node: host.node, mountedOn, ratio, availableBytes } satisfies DiskFacts;
       const subject = { kind: "object", object: mountedOn, member: host.node } as const;
       const problem = { subject, facts: params, evidence: [host.facts.evidence.id] };
       if (isBootPartition(mountedOn)) return ratio < bootWatchRatio ? [] : [problem];
@@ -81,7 +83,7 @@ function createKernelRule(
 }
 
 function checkFullDisk(inquiry: Inquiry<unknown>): Promise<CheckResult> {
-  const { node, mountedOn } = inquiry.finding.facts;
+  const { node, mountedOn } = readFacts<DiskFacts>(inquiry.finding.facts);
   return checkDiskUsage(inquiry, String(node), String(mountedOn));
 }
 

@@ -1,5 +1,7 @@
 // The checks for findings about a host.
+import { getNamedNode, readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import type { DiskFacts } from "../../../../contract/model/finding-facts";
 import { loadScript } from "../../../remote/ssh/script";
 import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { createCause, quoteLine } from "../../shared/investigate/causes";
@@ -10,11 +12,11 @@ const inodesScript = 'nice du -x --inodes -d 5 -- "$1" 2>/dev/null | sort -rn | 
 const inodesDeadlineMs = 15_000;
 
 function findServerOnHost({ finding, servers }: Inquiry<unknown>): InvestigatedServer | undefined {
-  return servers.find(({ node }) => node === finding.facts["node"]);
+  return servers.find(({ node }) => node === getNamedNode(finding.facts));
 }
 
 export async function checkMemory({ finding, read }: Inquiry<unknown>): Promise<CheckResult> {
-  const node = String(finding.facts["node"]);
+  const node = getNamedNode(finding.facts) ?? "";
   const reading = await read(node, { ask: { kind: "read", script: memoryScript }, parse: findLargestProgram });
   if (reading.kind !== "value") return { unread: [reading.reason] };
   return reading.value === null ? {} : { causes: [createCause("linux/cause.memory", { node, ...reading.value })] };
@@ -31,7 +33,7 @@ export function findLargestProgram(text: string): { program: string; bytes: numb
 }
 
 export async function checkInodes({ finding, read }: Inquiry<unknown>): Promise<CheckResult> {
-  const [node, mountedOn] = [String(finding.facts["node"]), String(finding.facts["mountedOn"])];
+  const { node = "", mountedOn = "" } = readFacts<DiskFacts>(finding.facts);
   const reading = await read(node, {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", inodesScript, "sh", mountedOn], runAs: "root" } },
     // 51200	/var/spool/postfix/maildrop

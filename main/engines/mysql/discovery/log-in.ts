@@ -1,3 +1,4 @@
+import { readFacts, type ErrorFacts, getProblemCode } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutMessage, type MysqlLogin } from "../../../remote/probe/probe";
 import type { HostSshClient } from "../../../remote/ssh/access";
@@ -121,7 +122,7 @@ const wrongOsAccountErrorCode = "1698";
 function explainFailedLogins(reasons: readonly Message[]): Message | undefined {
   const sudoRefusal = reasons.find(isAccountSwitchRefused);
   const needsOsRoot = reasons.some(
-    ({ facts }) => facts["user"] === "root" && facts["code"] === wrongOsAccountErrorCode,
+    ({ facts }) => readFacts<ErrorFacts>(facts).user === "root" && getProblemCode(facts) === wrongOsAccountErrorCode,
   );
   if (sudoRefusal === undefined || !needsOsRoot) return chooseLoginFailure(reasons);
   const curable = ["ssh/sudo-password-missing", "ssh/sudo-password-wrong", "ssh/channel-refused"];

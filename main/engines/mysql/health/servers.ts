@@ -1,3 +1,4 @@
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../remote/probe/probe";
 import type { FindingGroup } from "../../api/findings";
@@ -205,7 +206,7 @@ export const serverStateFindings = {
       if (
         state.kind === "value" ||
         state.reason.code !== "wire/too-many-clients" ||
-        state.reason.facts["code"] !== "1040"
+        getProblemCode(state.reason.facts) !== "1040"
       )
         return null;
       return lastState?.isReadOnly === true ? { level: "degraded" } : {};

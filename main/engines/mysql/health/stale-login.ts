@@ -1,3 +1,4 @@
+import type { ReplicaFacts } from "../../../../contract/model/finding-facts";
 import type { FindingGroup } from "../../api/findings";
 import { findServerByAddress, type MysqlSnapshot } from "../snapshot";
 import { createRunningServerRule } from "./rules";
@@ -14,7 +15,7 @@ export const staleLoginFindings = {
         ({ host }) => findServerByAddress(servers, node, host, null)?.member ?? host,
       );
       const replicas = [...new Set(names)].toSorted().join(", ");
-      return { facts: { user, replicas, fault }, of: "staleReaders" };
+      return { facts: { user, replicas, fault } satisfies ReplicaFacts, of: "staleReaders" };
     }),
   },
 } satisfies FindingGroup<"mysql", MysqlSnapshot>;

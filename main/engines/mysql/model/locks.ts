@@ -1,3 +1,4 @@
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { ClientSession, LockWait } from "../reading/locks";
 import type { RunningServer } from "../snapshot";
@@ -18,7 +19,7 @@ export function describeBackupLock(server: RunningServer): Message | null {
   const sessions = formatSessions(listBackupSessions(server));
   if (sessions !== "") return createMessage("mysql/backup-lock.held", { member, sessions });
   const isLocked =
-    (readLockTest.kind === "failed" && readLockTest.reason.facts["code"] === lockTimeoutError) ||
+    (readLockTest.kind === "failed" && getProblemCode(readLockTest.reason.facts) === lockTimeoutError) ||
     memberState.state.channels.some(({ applierState }) => /(?:backup|global read|commit) lock/i.test(applierState));
   return isLocked ? createMessage("mysql/backup-lock.holder-unknown", { member }) : null;
 }

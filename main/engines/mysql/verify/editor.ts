@@ -1,4 +1,5 @@
 // Changes a variable on each server. MySQL 8 saves a dynamic one itself; every other goes into an option file of Evenkeel's.
+import { getProblemText } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import { parseSqlRows } from "../../../remote/probe/parse/rows";
@@ -108,7 +109,7 @@ function tryInSession(
     parse: (text) => parseSqlRows("the value", text)[0]?.textOrNull("value") ?? value,
   });
   if (reading === null || reading.kind === "value") return reading?.value ?? value;
-  const problem = String(reading.reason.facts["problem"]);
+  const problem = getProblemText(reading.reason.facts);
   if (reading.reason.code !== "wire/statement-failed") return reading.reason;
   return problem.includes("GLOBAL") ? value : describeRejection(name, value, problem);
 }

@@ -1,3 +1,4 @@
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteMysqlIdentifier, quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import { ParseError, ValueUnavailableError } from "../../../remote/probe/probe";
@@ -69,7 +70,7 @@ function touchTable({ send, table }: TableContext, member: string): Promise<bool
   return send(member, `SELECT * FROM ${quoteTable(table)} LIMIT 0`).then(
     () => true,
     (error: unknown) => {
-      if (missingTableCodes.includes(getFailureReason(error).facts["code"])) return false;
+      if (missingTableCodes.includes(getProblemCode(getFailureReason(error).facts))) return false;
       throw error;
     },
   );
@@ -233,7 +234,7 @@ function createLockGuard(
     statement.then(
       () => true,
       (error: unknown) => {
-        if (lockConflictCodes.includes(getFailureReason(error).facts["code"])) return false;
+        if (lockConflictCodes.includes(getProblemCode(getFailureReason(error).facts))) return false;
         throw error;
       },
     );

@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { ClientQuery } from "../../../../contract/model/client-check";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../remote/probe/probe";
@@ -145,7 +146,7 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
         if (condition.code === prefixMessageCodeWithEngine(id, "holds.clients-reach-leader"))
           return checkClientsReachLeader(id, snapshot.clientRouting);
         if (condition.code === prefixMessageCodeWithEngine(id, "holds.leads-alone"))
-          return checkIsOnlyLeader(id, snapshot.clientRouting, String(condition.facts["member"]));
+          return checkIsOnlyLeader(id, snapshot.clientRouting, getNamedMember(condition.facts) ?? "");
         return engine.recovery.evaluateCondition(snapshot, condition, lookUp);
       },
     },

@@ -1,6 +1,7 @@
 // The one judgement of tried connections. Plans, rehearsals, readiness and `may-stop` all ask these functions.
 import { createMessage, identifyMessage, type Message } from "../../../../contract/i18n/message";
 import { groupBy } from "../../../../contract/logic/lists";
+import type { ConnectionObstacleFacts } from "../../../../contract/model/message-facts";
 import { toWarnings } from "../../../../contract/model/warning";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { TriedConnection, TriedNeed } from "./try";
@@ -76,7 +77,7 @@ function word({ occasion, to, address, result, cause }: Obstacle, members: strin
     peer: to,
     peerAddress: address,
     connectionCause: cause.code,
-  };
+  } satisfies ConnectionObstacleFacts;
   if (result.kind === "untried") return createMessage("connections/untried", facts);
   return occasion.kind === "promotion"
     ? createMessage("connections/fails.promotion", { ...facts, successor: occasion.member })

@@ -1,4 +1,6 @@
 // Says why a backup that a systemd timer started has failed. Other tools' errors are in the finding itself.
+import { readFacts } from "../../../../contract/i18n/facts";
+import type { BackupFacts, BackupStateFacts } from "../../../../contract/model/finding-facts";
 import { ParseError, type Probe } from "../../../remote/probe/probe";
 import type { CheckResult, Inquiry } from "../../api/investigation";
 import { quoteLine } from "./causes";
@@ -9,7 +11,7 @@ const maxOutputLines = 5;
 
 /** A timer starts the service of its own name, unless it names another. That journal is then empty, and proves nothing. */
 export async function checkBackupJob(inquiry: Inquiry<unknown>): Promise<CheckResult> {
-  const { label, node } = inquiry.finding.facts;
+  const { label, node } = readFacts<BackupFacts & BackupStateFacts>(inquiry.finding.facts);
   const name = /^([\w@.:-]+)\.timer$/.exec(String(label))?.[1];
   const server = inquiry.servers.find((one) => one.node === node && one.isReachable);
   if (name === undefined || server === undefined) return {};

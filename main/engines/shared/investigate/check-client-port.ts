@@ -1,3 +1,5 @@
+import { readFacts } from "../../../../contract/i18n/facts";
+import type { ClosedPortFacts } from "../../../../contract/model/finding-facts";
 import type { Check } from "../../api/investigation";
 import { isLoopback } from "../network/loopback";
 import { checkEach, createCause, selectSubject } from "./causes";
@@ -8,7 +10,7 @@ import { createNameProbe } from "./check-master-address";
 export const checkClientPort: Check<unknown> = (inquiry) =>
   checkEach(selectSubject(inquiry), async (server) => {
     const { member, node } = server;
-    const { host = "", port = "", setting = "" } = inquiry.finding.facts;
+    const { host = "", port = "", setting = "" } = readFacts<ClosedPortFacts>(inquiry.finding.facts);
     const facts = { member, node, host, port, setting };
     if (isInContainer(server)) return {};
     const listeners = await inquiry.read(node, createListenersProbe(Number(port)));

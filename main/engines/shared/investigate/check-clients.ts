@@ -1,8 +1,11 @@
 // Finds the client host that holds a server's connections. It asks the kernel, so it works while the server admits nobody.
+import { readFacts } from "../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../contract/i18n/message";
 import { rankBy, sumBy } from "../../../../contract/logic/activity";
 import { groupBy } from "../../../../contract/logic/lists";
 import type { Cause } from "../../../../contract/model/diagnosis";
+import type { OpenFileFacts } from "../../../../contract/model/finding-facts";
+import type { ConnectionHolderFacts } from "../../../../contract/model/message-facts";
 import { loadScript } from "../../../remote/ssh/script";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { findContainer } from "../control/container";
@@ -38,7 +41,7 @@ export async function checkClientHosts(
   if (reading.kind !== "value") return { unread: [reading.reason] };
   const holders = reading.value.map(({ address, count }) => ({ name: address, count }));
   return blameConnectionHolder(member, holders, ({ name: address, count }, total) => {
-    const facts = { member, address, count, total, hostCount: holders.length };
+    const facts = { member, address, count, total, hostCount: holders.length } satisfies ConnectionHolderFacts;
     // Without the finding's facts, the cause is the same for every finding that has it, and stands once.
     return createCause("investigate/client-hosts", facts, {
       repair: { code: repair, facts: { ...finding.facts, ...facts } },
@@ -73,14 +76,16 @@ export function nameAccount({ name }: Pick<ConnectionHolder, "name">): string {
 
 /** For a finding with the fact `maxFiles`. A client that holds half of that limit would use up a higher one too. */
 export function checkFileHolder(inquiry: Inquiry<unknown>): Promise<CheckResult> {
-  const minCount = Number(inquiry.finding.facts["maxFiles"]) / 2;
+  const minCount = (readFacts<OpenFileFacts>(inquiry.finding.facts).maxFiles ?? NaN) / 2;
   return checkEach(selectSubject(inquiry), async (server) => {
     if (server.port == null) return {};
     const found = await checkClientHosts(inquiry, server, server.port, "investigate/client-hosts.take-files.remedy");
     return {
       ...found,
       causes: (found.causes ?? []).filter(
-        ({ message: { facts } }) => "address" in facts && Number(facts["count"]) >= minCount,
+        ({ message: { facts } }) =>
+          readFacts<ConnectionHolderFacts>(facts).address !== undefined &&
+          (readFacts<ConnectionHolderFacts>(facts).count ?? NaN) >= minCount,
       ),
     };
   });

@@ -1,4 +1,5 @@
 // Finds what fills a file system, by content.
+import { readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Cause, DiskUsage } from "../../../../contract/model/diagnosis";
 import type { Reading } from "../../../remote/probe/probe";
@@ -68,7 +69,7 @@ async function narrowToFiles(inquiry: Inquiry<unknown>, node: string, mountedOn:
     inquiry,
     node,
     directoriesScript,
-    [mountedOn, String(facts["path"])],
+    [mountedOn, String(readSubject(facts).path)],
     parseDirectorySizes,
   );
   const [directory] = sizes.kind === "value" ? sizes.value.directories : [];

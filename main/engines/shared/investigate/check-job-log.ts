@@ -1,5 +1,7 @@
 // Looks in the log of a process that a server has started for a job, such as an executor or a container.
+import { readFacts } from "../../../../contract/i18n/facts";
 import type { Quote } from "../../../../contract/model/diagnosis";
+import type { UnreadLogFacts } from "../../../../contract/model/message-facts";
 import type { Command } from "../../../remote/ssh/access";
 import { loadScript } from "../../../remote/ssh/script";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
@@ -38,7 +40,8 @@ export async function checkJobLog<S>(
 
   const asServer = await read(buildHostOrContainerCommand(control, server.account, argv, "running"));
   const lacksSudo =
-    findContainer(control) === null && asServer.unread?.some(({ facts }) => facts["failure"] === "investigate/no-sudo");
+    findContainer(control) === null &&
+    asServer.unread?.some(({ facts }) => readFacts<UnreadLogFacts>(facts).failure === "investigate/no-sudo");
   const { causes = [], lastErrors = [], unread = [] } = lacksSudo === true ? await read({ argv }) : asServer;
   return {
     causes: causes.map((cause) => ({ ...cause, quotes: cause.quotes.map(cleanQuote) })),

@@ -1,4 +1,5 @@
 // Finds what keeps a server from writing: a full or read-only file system, or a directory that is missing or not its own.
+import { readSubject } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import { quoteShellArgs } from "../../../remote/ssh/quote";
@@ -42,7 +43,7 @@ export async function checkPaths(
 
 /** A client can make a server try any path, so only one in its own directories shows a fault of the server. */
 function addOrigin(cause: Cause, server: PathServer): Cause {
-  const isOwn = findOwnDirectory(server, String(cause.message.facts["path"])) !== undefined;
+  const isOwn = findOwnDirectory(server, String(readSubject(cause.message.facts).path)) !== undefined;
   return isOwn ? { ...cause, origin: server.member } : cause;
 }
 

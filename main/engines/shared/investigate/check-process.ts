@@ -1,4 +1,5 @@
 // Finds that a running server is suspended, or waits for a disk.
+import { readSubject } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe } from "../../../remote/probe/probe";
 import { bindArguments, loadScript } from "../../../remote/ssh/script";
@@ -19,7 +20,7 @@ const sampleIntervalMs = 1_000;
 export async function checkHungProcess(inquiry: Inquiry<unknown>): Promise<CheckResult> {
   const { subject, facts } = inquiry.finding;
   if (subject.kind === "cluster") return {};
-  const { pid } = facts;
+  const { pid } = readSubject(facts);
   const servers = selectSubject(inquiry).map((server) => (typeof pid === "number" ? { ...server, pid } : server));
   return checkProcesses(() => servers)(inquiry);
 }

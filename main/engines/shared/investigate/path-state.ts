@@ -1,4 +1,5 @@
 // Reads whether a server's account can write a path, and whether its file system has room.
+import type { PathStateFacts } from "../../../../contract/model/message-facts";
 import { ParseError, type Probe } from "../../../remote/probe/probe";
 import { loadScript } from "../../../remote/ssh/script";
 import { findContainer, mapPathToHost } from "../control/container";
@@ -81,7 +82,7 @@ export function parsePathStates(text: string, paths: readonly string[]): readonl
     // Another file system may be mounted behind a directory that cannot be entered.
     const isHidden = seen !== path && !rights.includes("x");
     return {
-      ...{ path, seen, owner, mode },
+      ...({ path, seen, owner, mode } satisfies PathStateFacts),
       isDirectory: rights.startsWith("d"),
       mayRead: rights.includes("r"),
       mayWrite: rights.includes("w"),

@@ -1,4 +1,5 @@
 // Replaces a general cause, such as "its data is damaged", with the exact one that the server's files or peers show.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
 
@@ -7,7 +8,7 @@ export type Refiner<S> = (inquiry: Inquiry<S>, server: InvestigatedServer, gener
 /** `refiners` has the codes of the general causes as keys. A cause stays if its refiner proves none. */
 export function refineCauses<S>(check: Check<S>, refiners: Readonly<Record<string, Refiner<S>>>): Check<S> {
   async function refine(inquiry: Inquiry<S>, general: Cause): Promise<readonly Cause[]> {
-    const server = inquiry.servers.find(({ member }) => member === general.message.facts["member"]);
+    const server = inquiry.servers.find(({ member }) => member === getNamedMember(general.message.facts));
     const refiner = refiners[general.message.code];
     if (server === undefined || refiner === undefined) return [];
     const { causes = [] } = await refiner(inquiry, server, general);
@@ -19,8 +20,10 @@ export function refineCauses<S>(check: Check<S>, refiners: Readonly<Record<strin
     const general = result.causes ?? [];
     const exact = await Promise.all(general.map((one) => refine(inquiry, one)));
     // The other causes of the same server are further words for the same failure.
-    const refinedMembers = general.flatMap(({ message }, at) => (exact[at]?.length ? [message.facts["member"]] : []));
-    const others = general.filter(({ message }) => !refinedMembers.includes(message.facts["member"]));
+    const refinedMembers = general.flatMap(({ message }, at) =>
+      exact[at]?.length ? [getNamedMember(message.facts)] : [],
+    );
+    const others = general.filter(({ message }) => !refinedMembers.includes(getNamedMember(message.facts)));
     return { ...result, causes: [...exact.flat(), ...others] };
   };
 }

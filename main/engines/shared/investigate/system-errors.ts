@@ -1,4 +1,5 @@
 // Explains the errors of the operating system, which every server passes on in nearly the same words.
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../contract/i18n/message";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Finding } from "../../../../contract/model/health";
@@ -47,7 +48,7 @@ export function hasSystemError({ text }: Pick<LogLine, "text">): boolean {
 
 /** A server that fails one of Evenkeel's statements with such an error fails its clients' too, and may not log that. */
 export function findAnsweredSystemError({ reason }: Finding): string | null {
-  const text = reason?.code === "wire/statement-failed" ? String(reason.facts["problem"]) : "";
+  const text = reason?.code === "wire/statement-failed" ? getProblemText(reason.facts) : "";
   return hasSystemError({ text }) ? text : null;
 }
 

@@ -1,6 +1,8 @@
 // Looks at the tables of a statement that has become slower without becoming more frequent. Engines only read the figures.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { getBareTableName, listStatementWords, rankBy } from "../../../../contract/logic/activity";
+import type { SlownessFacts, SlowerWorkFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { Part } from "../../../../contract/model/parts";
 import type { LoadReader } from "../../api/load-reader";
@@ -46,7 +48,7 @@ function readOnce<S>(
   { member }: InvestigatedServer,
   read: LoadReader["read"],
 ): Statistics | null {
-  const { statement, likelyCause } = finding.facts;
+  const { statement, likelyCause } = readFacts<SlownessFacts & SlowerWorkFacts>(finding.facts);
   const isSlower = likelyCause === "assess/cause.slower-work" || likelyCause === "assess/cause.full-scans";
   const words = isSlower && typeof statement === "string" ? listStatementWords(statement) : [];
   if (words.length === 0) return null;
@@ -79,7 +81,7 @@ function describeTable({ name, changedRows, liveRows, deadRows, ageMs }: TableSt
 /** Only a plan could prove it. A missing index explains full scans just as well, so those get only the figures. */
 export function checkStatistics<S>(reader: StatisticsReader<S>): Check<S> {
   return async (inquiry) => {
-    const { likelyCause, writtenTables = "" } = inquiry.finding.facts;
+    const { likelyCause, writtenTables = "" } = readFacts<SlownessFacts & SlowerWorkFacts>(inquiry.finding.facts);
     const [server] = selectSubject(inquiry);
     if (server === undefined || likelyCause !== "assess/cause.slower-work") return {};
     const tables = await readOnce(reader, inquiry, server, (probe) => inquiry.read(server.node, probe));

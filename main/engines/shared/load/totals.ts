@@ -1,8 +1,10 @@
 // The parts of the findings that belong to no engine, and helpers for the readers of all engines.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { groupBy } from "../../../../contract/logic/lists";
 import { divideTotal } from "../../../../contract/logic/parts";
 import { refusesClients } from "../../../../contract/logic/service";
+import type { LogErrorFacts, SlownessFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { MetricUnit } from "../../../../contract/model/metric";
 import type { Breakdown, Part } from "../../../../contract/model/parts";
@@ -18,11 +20,14 @@ type CommonTotals = Record<TotalOf<CommonFinding>, DeclaredParts<unknown>> &
 export function limitToClientErrors<S>(reader: PartsReader<S>): PartsReader<S> {
   return (inquiry) => {
     const { finding } = inquiry;
-    return refusesClients(finding) || finding.facts["effect"] === "clients" ? reader(inquiry) : Promise.resolve([]);
+    return refusesClients(finding) || readFacts<LogErrorFacts>(finding.facts).effect === "clients"
+      ? reader(inquiry)
+      : Promise.resolve([]);
   };
 }
 
-const blamesReconnects = ({ facts }: Finding): boolean => facts["likelyCause"] === "assess/cause.reconnects";
+const blamesReconnects = ({ facts }: Finding): boolean =>
+  readFacts<SlownessFacts>(facts).likelyCause === "assess/cause.reconnects";
 
 /** A client that connects for each request may have sent nothing on the connections that are open. */
 const readSendersOfLoad: PartsReader<unknown> = (inquiry) =>
@@ -30,7 +35,7 @@ const readSendersOfLoad: PartsReader<unknown> = (inquiry) =>
 
 /** For a server whose sessions are sampled. The samples miss requests that are over as soon as they get a processor. */
 export const readSendersOfQueue: PartsReader<unknown> = (inquiry) =>
-  inquiry.finding.facts["extent"] === "assess/slow.queue" || blamesReconnects(inquiry.finding)
+  readFacts<SlownessFacts>(inquiry.finding.facts).extent === "assess/slow.queue" || blamesReconnects(inquiry.finding)
     ? readSendersOfLoad(inquiry)
     : Promise.resolve([]);
 

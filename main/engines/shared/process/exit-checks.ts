@@ -1,8 +1,10 @@
 // Investigates a server that has exited, also if it failed before it could open its log.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import { explainExit, selectJvmComplaint } from "../../../../contract/logic/exit-cause";
 import { splitIntoRuns } from "../../../../contract/logic/log-entries";
 import type { Cause } from "../../../../contract/model/diagnosis";
+import type { QuotedRepairFacts } from "../../../../contract/model/message-facts";
 import { loadScript } from "../../../remote/ssh/script";
 import type { Check, Inquiry, InvestigatedServer, LogExcerpt } from "../../api/investigation";
 import type { LogSource } from "../../api/logs";
@@ -64,11 +66,11 @@ function listConfigurationCauses(engine: ServerEngineId): readonly string[] {
 
 async function addEditedFile(engine: ServerEngineId, inquiry: Inquiry<unknown>, cause: Cause): Promise<Cause> {
   const { message, repair } = cause;
-  const server = inquiry.servers.find(({ member }) => member === message.facts["member"]);
+  const server = inquiry.servers.find(({ member }) => member === getNamedMember(message.facts));
   if (server === undefined || repair === null || !listConfigurationCauses(engine).includes(message.code)) return cause;
   const [newest] = await listEditedFiles(inquiry, server);
   if (newest === undefined) return cause;
-  const facts = { ...repair.facts, ...newest, repair: repair.code };
+  const facts = { ...repair.facts, ...newest, repair: repair.code } satisfies QuotedRepairFacts;
   return { ...cause, repair: createMessage("investigate/repair-after-edit", facts) };
 }
 

@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { Message } from "../../../../contract/i18n/message";
 import { isHostCutOff, parseDialProblem } from "../../../remote/probe/parse/connection-outcomes";
 import { ParseError, type Probe, type Reading } from "../../../remote/probe/probe";
@@ -35,7 +36,7 @@ export function getZooKeeperServingState(
   const { code, facts } = reading.reason;
   // SSH reports a refused connection both if the ZooKeeper port is closed and if sshd has port forwarding disabled.
   // Check the error text to tell the two apart.
-  const outcome = code === "ssh/dial-refused" ? parseDialProblem(String(facts["problem"])) : "unknown";
+  const outcome = code === "ssh/dial-refused" ? parseDialProblem(getProblemText(facts)) : "unknown";
   if (outcome === "refused") return "out";
   return code === "ssh/deadline" || isHostCutOff(outcome) ? "unreached" : "unknown";
 }

@@ -1,5 +1,6 @@
 // Detects other tools that promote or start servers. Evenkeel cannot tell whether such a tool is paused.
 import { type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import type { OtherManagerFacts } from "../../../../contract/model/message-facts";
 import { createWarning } from "../../../../contract/model/warning";
 import type { Reachability } from "../../../../contract/model/health";
 import { ParseError, type Probe, type Reading, ValueUnavailableError } from "../../../remote/probe/probe";
@@ -78,7 +79,9 @@ export function assessHaManagers(
   return mergePartialRecoveryPlans(
     stateEffect(
       "second-leader",
-      running.length === 0 ? null : createMessage(codes.running, { managers: join(running) }),
+      running.length === 0
+        ? null
+        : createMessage(codes.running, { managers: join(running) } satisfies OtherManagerFacts),
     ),
     { warnings: unchecked.length === 0 ? [] : [createWarning(codes.unchecked, [], { nodes: join(unchecked) })] },
   );

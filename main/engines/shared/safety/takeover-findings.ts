@@ -1,3 +1,5 @@
+import { readSubject } from "../../../../contract/i18n/facts";
+import type { ShortfallFacts } from "../../../../contract/model/finding-facts";
 import type { CommonFindingGroup } from "../../api/findings";
 import type { DetectedProblem } from "../../api/rules";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
@@ -66,8 +68,12 @@ function detectShortfalls(
     return (intended.length > 0 ? intended : shortfalls)
       .filter((one) => one.reportedAs === undefined && select(one, obstacles.includes(one)))
       .map(({ kind, message: { code, facts } }): DetectedProblem => ({
-        subject: { kind: "object", object: String(facts["setting"] ?? code.slice(code.indexOf("/") + 1)), member },
-        facts: { ...facts, currentLeader: leader, shortfall: code },
+        subject: {
+          kind: "object",
+          object: String(readSubject(facts).setting ?? code.slice(code.indexOf("/") + 1)),
+          member,
+        },
+        facts: { ...facts, currentLeader: leader, shortfall: code } satisfies ShortfallFacts,
         evidence,
         ...(harmByShortfall[kind] !== null && { consequences: [`${harmByShortfall[kind]} on-leader-change`] }),
       }));

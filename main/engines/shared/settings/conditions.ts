@@ -1,6 +1,8 @@
 // The conditions on a setting. No poll reads every setting, so the runner looks up the one that a condition names.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { settingConditionCodes as codes } from "../../../../contract/logic/setting-change";
+import type { SettingConditionFacts } from "../../../../contract/model/message-facts";
 import type { Condition, PlanLookup } from "../../api/recovery";
 import { readState, type SettingEditor, type SettingKey, type SettingLayers, type SettingState } from "./api";
 
@@ -13,12 +15,12 @@ export function isSettingCondition({ code }: Condition): boolean {
 }
 
 export function requireRunning({ member, setting, topic }: SettingPlace, value: string): Condition {
-  return createMessage(codes.runs, { member, setting, topic, value });
+  return createMessage(codes.runs, { member, setting, topic, value } satisfies SettingConditionFacts);
 }
 
 /** Lists the conditions under which the value lasts. */
 export function requireLasting({ member, setting, topic }: SettingPlace, { saved, next }: SettingLayers): Condition[] {
-  const place = { member, setting, topic };
+  const place = { member, setting, topic } satisfies SettingConditionFacts;
   return [
     ...(saved === null ? [createMessage(codes.unsaved, place)] : []),
     ...(typeof saved === "string" ? [createMessage(codes.saved, { ...place, value: saved })] : []),
@@ -33,7 +35,7 @@ export function evaluateSettingCondition<S>(
   condition: Condition,
   lookUp: PlanLookup,
 ): Message | null {
-  const { member, setting, topic } = condition.facts;
+  const { member, setting, topic } = readFacts<SettingConditionFacts>(condition.facts);
   const key = { setting: String(setting), topic: String(topic) };
   const servers = editor.listServers(snapshot, key);
   if ("code" in servers) return servers;
@@ -45,7 +47,7 @@ export function evaluateSettingCondition<S>(
 
 export function compareState(state: SettingState, { code, facts }: Condition): Message | null {
   const { running, saved, next, source } = state;
-  const isWanted = (value: string): boolean => state.isSame(value, String(facts["value"]));
+  const isWanted = (value: string): boolean => state.isSame(value, readFacts<SettingConditionFacts>(facts).value ?? "");
   if (code === codes.runs)
     return isWanted(running) ? null : createMessage("setting/runs-with", { ...facts, actual: running });
   if (code === codes.next)

@@ -1,5 +1,7 @@
 // Brings the stored results of comparisons into an engine's findings and the shared safety rules.
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { readFacts } from "../../../../contract/i18n/facts";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { DataDifferenceFacts, ShortfallFacts } from "../../../../contract/model/finding-facts";
 import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { dataDiffersCode } from "../../../../contract/logic/verification";
@@ -39,7 +41,7 @@ export function hasDifferentData(snapshot: unknown, member: string, leader: stri
   );
 }
 
-function describeByMember(differences: readonly DataDifference[]): readonly (Message["facts"] & { member: string })[] {
+function describeByMember(differences: readonly DataDifference[]): readonly DataDifferenceFacts[] {
   return [...new Set(differences.map(({ member }) => member))].map((member) => {
     const own = differences.filter((one) => one.member === member);
     return {
@@ -107,6 +109,6 @@ export function heedDataDifferences<S>(safety: EngineSafetyFacts<S>, recovery: R
 
 /** Includes the values, so that an acceptance lapses when one changes, but not the leader's name. */
 export function identifySuccessorDifference({ subject, facts }: Pick<DetectedProblem, "subject" | "facts">): string {
-  const values = Object.entries(facts).filter(([, value]) => value !== facts["currentLeader"]);
+  const values = Object.entries(facts).filter(([, value]) => value !== readFacts<ShortfallFacts>(facts).currentLeader);
   return JSON.stringify(["member" in subject ? subject.member : "", ...values.map((pair) => pair.join("=")).sort()]);
 }

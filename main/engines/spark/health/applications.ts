@@ -15,6 +15,7 @@ import { recentMs } from "../reading/probes";
 import type { StageSkew } from "../reading/applications";
 import type { Executor, Stage } from "../reading/driver";
 import type { RegisteredWorker, SparkSnapshot } from "../snapshot";
+import type { ApplicationFacts, LostExecutorFacts } from "./facts";
 
 type Facts = DetectedProblem["facts"];
 
@@ -33,7 +34,7 @@ function createApplicationRule(
         : [
             {
               subject: { kind: "object", object: one.id, member: "" },
-              facts: { application: one.label, ...facts },
+              facts: { application: one.label, ...facts } satisfies ApplicationFacts,
               evidence: listEvidence(snapshot),
             },
           ];
@@ -158,7 +159,14 @@ export const applicationFindings = {
     checks: [checkExecutorMemory],
     find: createApplicationRule((one) => {
       const lost = listRecent(one, one.report?.executors, isOutOfMemory);
-      return lost[0] ? { count: lost.length, executor: lost[0].id, host: lost[0].host, said: lost[0].reason } : null;
+      return lost[0]
+        ? ({
+            count: lost.length,
+            executor: lost[0].id,
+            host: lost[0].host,
+            said: lost[0].reason,
+          } satisfies LostExecutorFacts)
+        : null;
     }),
   },
   "spark/ExecutorsLost": {
@@ -179,7 +187,7 @@ export const applicationFindings = {
       );
       return lost[0] &&
         (hasCrashed || lost.some(({ reason }) => reason.includes("heartbeat timed out")) || lost.length >= 3)
-        ? { count: lost.length, host: lost[0].host, said: lost[0].reason }
+        ? ({ count: lost.length, host: lost[0].host, said: lost[0].reason } satisfies LostExecutorFacts)
         : null;
     }),
   },

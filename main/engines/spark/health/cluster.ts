@@ -13,6 +13,7 @@ import { listRejectedOptions } from "../recovery/safety";
 import { serviceNames } from "../settings";
 import { type SparkMember, type SparkSnapshot, getUptimeMs, listUnmonitoredMasters } from "../snapshot";
 import { each, hung, keepsRestarting, notRead } from "./common";
+import type { DirectoryFacts } from "./facts";
 import { masterFindings } from "./masters";
 import { workerFindings } from "./workers";
 
@@ -61,7 +62,7 @@ export const clusterFindings = {
         return [
           {
             subject: { kind: "member", member },
-            facts: { member, kind, ...fullest },
+            facts: { member, kind, ...fullest } satisfies DirectoryFacts,
             evidence: [space.evidence.id],
             level: fullest.ratio >= 0.98 ? "degraded" : "watch",
           },
@@ -75,7 +76,7 @@ export const clusterFindings = {
       getValue(one.readings.hasHistory) === false &&
       getUptimeMs(one) > 300_000 &&
       applications.some(({ state, elapsedMs }) => state === "RUNNING" && elapsedMs > 300_000)
-        ? { facts: { directory: one.memberConfig.settings.eventLogDirectory } }
+        ? { facts: { directory: one.memberConfig.settings.eventLogDirectory } satisfies DirectoryFacts }
         : null,
     ),
   },
@@ -87,7 +88,12 @@ export const clusterFindings = {
       const unlisted = applications.filter(({ withoutLogMs }) => withoutLogMs >= 600_000);
       return unlisted.length === 0
         ? null
-        : { facts: { applications: formatLabels(unlisted), directory: memberConfig.settings.eventLogDirectory } };
+        : {
+            facts: {
+              applications: formatLabels(unlisted),
+              directory: memberConfig.settings.eventLogDirectory,
+            } satisfies DirectoryFacts,
+          };
     }),
   },
   "spark/ConfigurationInvalid": {

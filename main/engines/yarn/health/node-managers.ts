@@ -16,6 +16,7 @@ import {
   findNodeManagerReport,
 } from "../snapshot";
 import { type Rule, each } from "./common";
+import type { NodeManagerFacts, HealthReportFacts } from "./facts";
 
 /**
  * Creates a rule that checks every NodeManager listed by the active ResourceManager, whether or not Evenkeel can reach
@@ -37,7 +38,7 @@ function createNodeManagerRule(
         found === null
           ? { kind: "object", object: node.name, member: active.member }
           : { kind: "member", member: found.member };
-      return [{ subject, facts: { name: found?.member ?? node.name, ...params }, evidence }];
+      return [{ subject, facts: { name: found?.member ?? node.name, ...params } satisfies NodeManagerFacts, evidence }];
     });
   };
 }
@@ -55,7 +56,7 @@ export const nodeManagerFindings = {
     consequences: ["work-ended eventually"],
     checks: [checkHealthReport],
     find: createNodeManagerRule(({ state, report }, isDown) =>
-      state === "UNHEALTHY" && !isDown ? { said: report } : null,
+      state === "UNHEALTHY" && !isDown ? ({ said: report } satisfies HealthReportFacts) : null,
     ),
   },
   "yarn/NodeManagerNotRegistered": {

@@ -1,3 +1,4 @@
+import type { OpenFileFacts } from "../../../../contract/model/finding-facts";
 import type { FindingGroup } from "../../api/findings";
 import { checkFileHolder } from "../../shared/investigate/check-clients";
 import { checkDirectories } from "../../shared/investigate/check-paths";
@@ -124,7 +125,7 @@ export const loadFindings = {
       ];
       if (openFiles === null || maxFiles === null || maxFiles === 0 || openFiles / maxFiles < filesWatchRatio)
         return null;
-      return { facts: { openFiles, maxFiles } };
+      return { facts: { openFiles, maxFiles } satisfies OpenFileFacts };
     }),
   },
   "zookeeper/ConnectionsRejected": {

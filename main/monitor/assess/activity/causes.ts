@@ -1,4 +1,5 @@
 // Infers the likely cause of a slow period from what differs between it and the calm.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import {
   getActiveSessions,
@@ -18,6 +19,12 @@ import type {
   TableRow,
   WaitKind,
 } from "../../../../contract/model/activity";
+import type {
+  SlownessFacts,
+  SenderFacts,
+  HeavyWorkFacts,
+  SlowerWorkFacts,
+} from "../../../../contract/model/finding-facts";
 import { findConnectionSurge, minActiveSessions, minCalmRequests } from "./calm";
 
 export interface Periods {
@@ -101,12 +108,12 @@ export function findLikelyCause(given: Periods, earlier: Message | null = null):
 
 /** Cancelling cures only statements that last. A client whose statements end by themselves sends the next at once. */
 function markRepeater(cause: Message, { period }: Periods): Message {
-  const own = period.sessions.filter(({ client }) => client === cause.facts["culprit"]);
+  const own = period.sessions.filter(({ client }) => client === readFacts<SlownessFacts>(cause.facts).culprit);
   const seenCount = sumBy(own, (row) => row.seenCount);
   const longCount = sumBy(own, (row) => (row.isLong ? row.seenCount : 0));
   const ageMs = sumBy(own, (row) => row.ageMs ?? Infinity);
   const isLasting = longCount >= lasting.longShare * seenCount && ageMs >= lasting.ageMs * seenCount;
-  return isLasting ? cause : { ...cause, facts: { ...cause.facts, sendsMore: true } };
+  return isLasting ? cause : { ...cause, facts: { ...cause.facts, sendsMore: true } satisfies SenderFacts };
 }
 
 /** While requests queue for a processor, every other wait takes longer too, and so explains nothing. */
@@ -379,7 +386,7 @@ function weighHeavyStatement(periods: Periods): number {
 function weighHeavyOperation(periods: Periods): number {
   if (findHeavyStatement(periods) !== null) return 0;
   const waitingShare = Math.max(0, getWaitShare(periods, "lock", ...namedWaits));
-  return Number(findHeavyOperation(periods)?.facts["loadShare"] ?? 0) * (1 - waitingShare);
+  return (readFacts<HeavyWorkFacts>(findHeavyOperation(periods)?.facts).loadShare ?? 0) * (1 - waitingShare);
 }
 
 /**
@@ -387,13 +394,17 @@ function weighHeavyOperation(periods: Periods): number {
  * `writtenTables`, which are written in calm too, let the investigation look at its tables' statistics.
  */
 function describeHeavyWork(periods: Periods, name: string, loadShare: number): Message {
-  const facts = { name: shorten(name), loadShare };
+  const facts = { name: shorten(name), loadShare } satisfies HeavyWorkFacts;
   const { calm, period } = periods;
   const isSql = period.sessions.some(({ what, client }) => what === name && client !== null);
   if (!isSql || getOwnRateFactor(periods, name) >= 1.5) return createMessage("assess/cause.operation", facts);
   const written = calm.tables.filter(({ writtenRows = 0, deletedRows = 0 }) => writtenRows + deletedRows > 0);
   const writtenTables = written.map((table) => getBareTableName(table.name)).join(" ");
-  return createMessage("assess/cause.slower-work", { ...facts, statement: name, writtenTables });
+  return createMessage("assess/cause.slower-work", {
+    ...facts,
+    statement: name,
+    writtenTables,
+  } satisfies SlowerWorkFacts);
 }
 
 /** A server that does not count each statement has only the rate of all. */
@@ -420,6 +431,6 @@ function findHeavyOperation(periods: Periods): Message | null {
   const main = heavy.find(({ kind }) => kind === "index") ?? heavy[0];
   if (main?.name == null) return null;
   const isUsual = usualRows.has(getOperationKey(main)) && getOwnRateFactor(periods, main.name) < 1.5;
-  const facts = { name: shorten(main.name), loadShare: getLoadShare(main) };
+  const facts = { name: shorten(main.name), loadShare: getLoadShare(main) } satisfies HeavyWorkFacts;
   return createMessage(isUsual ? "assess/cause.slower-work" : "assess/cause.operation", facts);
 }

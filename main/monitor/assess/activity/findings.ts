@@ -1,8 +1,16 @@
 // Turns the verdicts on a cluster's servers into findings.
+import { readFacts, type ErrorFacts } from "../../../../contract/i18n/facts";
 import type { Message, MessageCode } from "../../../../contract/i18n/message";
 import { mergeSpans } from "../../../../contract/logic/activity";
 import { shorten } from "../../../../contract/logic/parts";
 import type { ActivitySpan } from "../../../../contract/model/activity";
+import type {
+  FailureFacts,
+  WordingFacts,
+  OnsetFacts,
+  SlownessFacts,
+  OverloadFacts,
+} from "../../../../contract/model/finding-facts";
 import type { FeltTime, NamedMetric } from "../../../../contract/model/health";
 import { unnamedError, type ServerActivity } from "../../../engines/api/activity";
 import type { CommonFindingGroup } from "../../../engines/api/findings";
@@ -89,7 +97,7 @@ export const activityFindings = {
     level: "watch",
     traits: ["measured"],
     consequences: [],
-    find: createRule(({ verdict: { overloaded } }) => overloaded && { facts: overloaded }),
+    find: createRule(({ verdict: { overloaded } }) => overloaded && { facts: overloaded satisfies OverloadFacts }),
   },
   "assess/LostUnderLoad": {
     level: "watch",
@@ -101,7 +109,7 @@ export const activityFindings = {
 
 function describeFailures({ server, verdict: { failing }, failingTime }: JudgedServer): Description | undefined {
   if (failing === undefined) return undefined;
-  const error = failing.cause?.facts["error"] ?? unnamedError;
+  const error = readFacts<ErrorFacts>(failing.cause?.facts).error ?? unnamedError;
   const facts = {
     onsetAt: failing.sinceMs,
     share: failing.share,
@@ -116,8 +124,8 @@ function describeFailures({ server, verdict: { failing }, failingTime }: JudgedS
       headline: "assess/RequestsFailing.table-gone",
       remedy: "assess/cause.table-gone.remedy",
     }),
-  };
-  const traits = "remedy" in facts ? (["states-cause"] as const) : [];
+  } satisfies FailureFacts;
+  const traits = readFacts<WordingFacts>(facts).remedy !== undefined ? (["states-cause"] as const) : [];
   return {
     facts,
     traits,
@@ -129,7 +137,7 @@ function describeFailures({ server, verdict: { failing }, failingTime }: JudgedS
 function describeRefusals(refusals: Refusals | undefined): Description | undefined {
   if (refusals === undefined) return undefined;
   const { sinceMs, ...facts } = refusals;
-  return { facts: { ...facts, onsetAt: sinceMs } };
+  return { facts: { ...facts, onsetAt: sinceMs } satisfies OnsetFacts };
 }
 
 function describeExtent({ isStalled, isQueue, victim, comparedAtMs }: NonNullable<Verdict["slow"]>): MessageCode {
@@ -159,7 +167,7 @@ function describeSlowness({ verdict: { slow }, isRecurring }: JudgedServer): Des
     ...(slow.comparedAtMs !== undefined && { comparedAt: slow.comparedAtMs }),
     isRecurring,
     onsetAt: slow.sinceMs,
-  };
+  } satisfies SlownessFacts;
   const traits = slow.cause === null || isOnlyLocated ? [] : (["states-cause"] as const);
   const felt = { basis: "counters", fromMs: slow.sinceMs, untilMs: slow.endedMs ?? null } as const;
   if (isSevere) return { facts, traits, felt, level: "critical" };

@@ -1,10 +1,12 @@
 // Gives findings the largest parts that the activity record has. It reads nothing.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { mergeSpans, sumBy } from "../../../../contract/logic/activity";
 import { divideTotal, hasParts } from "../../../../contract/logic/parts";
 import { redactAll } from "../../../../contract/logic/redact";
 import { hasRoleTrait } from "../../../../contract/logic/traits";
 import type { ActivitySpan, OperationKind, OperationRow, SessionRow } from "../../../../contract/model/activity";
+import type { HeavyWorkFacts } from "../../../../contract/model/finding-facts";
 import type { Finding, MemberHealthAndMetrics } from "../../../../contract/model/health";
 import type { Breakdown, Part } from "../../../../contract/model/parts";
 import { listPartsSources, type DeclaredParts, type RecordedParts } from "../../../engines/api/totals";
@@ -70,7 +72,7 @@ export function addRecordedParts(
 
 /** A slow finding quotes the work that makes its load. If there is no other, a list would only repeat it. */
 function isInTitle(breakdown: Breakdown, { facts }: Finding): boolean {
-  return hasParts(breakdown) && breakdown.parts.every(({ name }) => name === facts["name"]);
+  return hasParts(breakdown) && breakdown.parts.every(({ name }) => name === readFacts<HeavyWorkFacts>(facts).name);
 }
 
 function selectMember({ subject }: Finding, source: RecordedParts, members: readonly Member[]): Member | undefined {

@@ -1,8 +1,10 @@
 // Decides from the last minute whether a server's clients suffer.
+import { readFacts, type ErrorFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { getActiveSessions, mergeSpans, rankBy, sumBy } from "../../../../contract/logic/activity";
 import { shorten } from "../../../../contract/logic/parts";
 import type { ActivityMarker, ActivitySpan } from "../../../../contract/model/activity";
+import type { HeavyWorkFacts } from "../../../../contract/model/finding-facts";
 import { unnamedError } from "../../../engines/api/activity";
 import { getShare, listErrors, type Calm } from "./calm";
 import { findLikelyCause, hasLostIndex, omitWait } from "./causes";
@@ -176,7 +178,9 @@ function judgeCreep(situation: Situation): Verdict["slow"] {
   const found = findLikelyCause({ calm: origin, period, markers });
   // That the work itself makes the load explains nothing.
   const cause =
-    found === null || found.facts["name"] === shorten(slowdown.victim ?? "") ? (open?.cause ?? null) : found;
+    found === null || readFacts<HeavyWorkFacts>(found.facts).name === shorten(slowdown.victim ?? "")
+      ? (open?.cause ?? null)
+      : found;
   const isSlight = slowdown.timeMs - slowdown.calmMs < slight.addedMs && found === null && open?.isSlight !== false;
   const trouble = { sinceMs: open?.sinceMs ?? period.startMs, isSevere: open?.isSevere === true, cause };
   return { ...slowdown, ...trouble, comparedAtMs: origin.startMs, isStalled: false, isSlight };
@@ -230,7 +234,7 @@ function judgeFailures({ steps, calm, logged, markers, isOneShot, before }: Situ
     open !== undefined,
     (step) =>
       isFailing(step, isOneShot && !open ? null : calm, minute) ||
-      (calm !== null && open !== undefined && keepsFailing(step, calm, open.cause?.facts["error"])),
+      (calm !== null && open !== undefined && keepsFailing(step, calm, readFacts<ErrorFacts>(open.cause?.facts).error)),
   );
   if (period === null) return undefined;
   const errors = rankBy(listErrors(period), ({ count }) => count);

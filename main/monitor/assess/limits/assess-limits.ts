@@ -1,8 +1,10 @@
 // The one rule for the limits of all engines.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { listAllFindings } from "../../../../contract/logic/acceptance";
 import { buildLimitSeriesId, computeUsedRatio, selectFullestLimits } from "../../../../contract/logic/limits";
 import { groupBy } from "../../../../contract/logic/lists";
 import type { Assessment } from "../../../../contract/model/assessment";
+import type { LimitFacts } from "../../../../contract/model/finding-facts";
 import type {
   ClusterLimits,
   LimitReading,
@@ -73,10 +75,10 @@ function wasReported({ kind }: UnreadLimit, readings: readonly LimitReading[], p
   const measured = readings.filter((one) => "used" in one).filter((one) => one.kind === kind);
   // A reading that is always partial would otherwise stay unknown for good.
   if (before !== undefined && measured.length > 0) return false;
-  const reported = listAllFindings(previous).filter(({ facts }) => facts["use"] === `${kind}.use`);
+  const reported = listAllFindings(previous).filter(({ facts }) => readFacts<LimitFacts>(facts).use === `${kind}.use`);
   return (
     before?.wasReported === true ||
-    reported.some(({ facts }) => !measured.some(({ subject }) => subject === facts["subject"]))
+    reported.some(({ facts }) => !measured.some(({ subject }) => subject === readFacts<LimitFacts>(facts).subject))
   );
 }
 
@@ -89,7 +91,14 @@ function describeUse(one: MeasuredLimit): DetectedProblem {
   const texts = { limitKind: kind, use: `${kind}.use`, effect: `${kind}.effect`, raise: `${kind}.raise` };
   return {
     subject: { kind: "object", object: `${subject} (${kind.slice(kind.lastIndexOf(".") + 1)})`, member },
-    facts: { ...one.facts, ...texts, subject, used, limit, ...(command !== undefined && { command }) },
+    facts: {
+      ...one.facts,
+      ...texts,
+      subject,
+      used,
+      limit,
+      ...(command !== undefined && { command }),
+    } satisfies LimitFacts,
     evidence: [one.evidence],
     ...(typeof one.parts === "object" && { parts: [one.parts] }),
   };

@@ -39,8 +39,8 @@ export const innodbReader: BackupReader = {
   },
 };
 
-function parseDirectory(listing: Listing, path: string, facts: ReturnType<typeof parseAssignments>) {
-  const { backup_type: type, ended, touched, bytes, gtids, partial, cut, info, packed, copy, system, redo } = facts;
+function parseDirectory(listing: Listing, path: string, fields: ReturnType<typeof parseAssignments>) {
+  const { backup_type: type, ended, touched, bytes, gtids, partial, cut, info, packed, copy, system, redo } = fields;
   // A tool in another time zone than its host, as in a container, can write an end that lies after its last file.
   const at = Math.min(parseTimeMs(ended ?? touched), parseTimeMs(touched));
   const isPrepared = type === "log-applied" || type === "full-prepared";
@@ -55,11 +55,11 @@ function parseDirectory(listing: Listing, path: string, facts: ReturnType<typeof
     if (info === undefined) return createBackup(path, at, "unverified", "backup/packed");
     return partial === "Y" ? createBackup(path, at, "unverified", "backup/partial") : createBackup(path, at, "usable");
   };
-  const holds = partial === "Y" ? (facts["databases"] ?? "").split("/").map(decodeDirectoryName) : undefined;
+  const holds = partial === "Y" ? (fields["databases"] ?? "").split("/").map(decodeDirectoryName) : undefined;
   return {
     backup: { ...judge(), sizeBytes: Number(bytes), isIncremental: type === "incremental", position: gtids, holds },
-    fromLsn: Number(facts["from_lsn"]),
-    toLsn: Number(facts["to_lsn"]),
+    fromLsn: Number(fields["from_lsn"]),
+    toLsn: Number(fields["to_lsn"]),
     isPrepared,
   };
 }

@@ -1,7 +1,9 @@
 // Decides how a difference on a host stands to the causes that are known already.
+import { readFacts, getNamedMember, readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isProved } from "../../../../contract/logic/diagnoses";
 import type { Cause } from "../../../../contract/model/diagnosis";
+import type { PathStateFacts, LineFacts } from "../../../../contract/model/message-facts";
 import type { CheckResult, InvestigatedServer } from "../../../engines/api/investigation";
 import { createCause, isReadFromError } from "../../../engines/shared/investigate/causes";
 import { isInside } from "../../../engines/shared/investigate/disk-usage";
@@ -35,17 +37,19 @@ export function addSuspects(known: CheckResult, suspects: readonly Suspect[]): E
 }
 
 function isRepeated({ code, facts }: Suspect, causes: readonly Cause[]): boolean {
-  const isReadOnly = code === "investigate/differs.mount" && String(facts["value"]).endsWith(" ro)");
+  const { value, port, path, line = "" } = readSubject(facts);
+  const isReadOnly = code === "investigate/differs.mount" && String(value).endsWith(" ro)");
   return causes.some(({ message }) => {
     if (isReadOnly) return message.code === "investigate/read-only";
     if (code === "investigate/differs.mount") return false;
     if (code === "investigate/differs.foreign-files") return message.code === "investigate/own-path-denied";
     if (code.startsWith("investigate/differs.route")) return message.code === "investigate/route-missing";
-    if (code === "investigate/differs.name") return message.facts["address"] === facts["value"];
-    if ("port" in facts) return String(message.facts["port"]) === facts["port"];
-    const isSamePlace =
-      facts["path"] !== undefined && [message.facts["path"], message.facts["seen"]].includes(facts["path"]);
-    return isSamePlace && String(message.facts["line"] ?? "") === (facts["line"] ?? "");
+    const about = readSubject(message.facts);
+    if (code === "investigate/differs.name") return about.address === value;
+    if (port !== undefined) return String(about.port) === port;
+    const { seen } = readFacts<PathStateFacts>(message.facts);
+    const isSamePlace = path !== undefined && [about.path, seen].includes(path);
+    return isSamePlace && String(about.line ?? "") === line;
   });
 }
 
@@ -59,7 +63,10 @@ function isRepeated({ code, facts }: Suspect, causes: readonly Cause[]): boolean
 function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] | null {
   const cause = toCause(suspect);
   const quotes = causes.flatMap((one) => one.quotes);
-  if (suspect.code === "investigate/differs.mount" && causes.every(({ message }) => !("port" in message.facts)))
+  if (
+    suspect.code === "investigate/differs.mount" &&
+    causes.every(({ message }) => readSubject(message.facts).port === undefined)
+  )
     return [{ ...cause, quotes }];
   if (causes.some((one) => isAboutDefaultPath(one, suspect)))
     return [cause, ...causes.map((one): Cause => ({ ...one, certainty: "likely", repair: null, commands: [] }))];
@@ -80,26 +87,27 @@ function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] |
 function followsFromLostFile(cause: Cause, suspect: Suspect): boolean {
   const { code, facts } = cause.message;
   const isLost = suspect.breaks === "server" && isInConfiguration(suspect);
-  if (!isLost || facts["member"] !== suspect.server.member) return false;
+  if (!isLost || getNamedMember(facts) !== suspect.server.member) return false;
   return wrongAddressCodes.includes(code) || isAboutDefaultPath(cause, suspect);
 }
 
 /** Returns true if the error names the suspect's line, while the cause names at most its file. */
 function isPinpointedBy(cause: Cause, { isNamed, isLongStanding, facts }: Suspect): boolean {
-  if (isNamed !== true || isLongStanding === true || !("line" in facts)) return false;
-  return isReadFromError(cause) || cause.message.facts["path"] === facts["path"];
+  if (isNamed !== true || isLongStanding === true || readSubject(facts).line === undefined) return false;
+  return isReadFromError(cause) || readSubject(cause.message.facts).path === readSubject(facts).path;
 }
 
 function isInConfiguration({ facts, server }: Suspect): boolean {
-  return server.files.configuration.includes(String(facts["path"]));
+  return server.files.configuration.includes(String(readSubject(facts).path));
 }
 
 /** Returns true if the server has lost a setting that names a path, and now fails at a path that it did not use before. */
 function isAboutDefaultPath({ message: { facts } }: Cause, suspect: Suspect): boolean {
   const { code, breaks, server } = suspect;
-  const lacksPathLine = code === "investigate/differs.line-removed" && String(suspect.facts["text"]).includes("/");
+  const lacksPathLine =
+    code === "investigate/differs.line-removed" && (readFacts<LineFacts>(suspect.facts).text ?? "").includes("/");
   if (!isInConfiguration(suspect) || (breaks !== "server" && !lacksPathLine)) return false;
-  const { path, member } = facts;
+  const { path, member } = readSubject(facts);
   if (typeof path !== "string" || member !== server.member) return false;
   const known = [...server.files.directories.map((one) => one.path), ...server.files.configuration];
   return !known.some((one) => one !== "" && (isInside(path, one) || isInside(one, path)));
@@ -108,18 +116,22 @@ function isAboutDefaultPath({ message: { facts } }: Cause, suspect: Suspect): bo
 /** One command often changes several paths, and a cause about one of them stands for all. */
 function isFurtherLoss({ breaks, facts }: Suspect, causes: readonly Cause[]): boolean {
   if (breaks !== "server") return breaks === "connections";
-  return "line" in facts || causes.every(({ message }) => !("path" in message.facts));
+  return (
+    readSubject(facts).line !== undefined ||
+    causes.every(({ message }) => readSubject(message.facts).path === undefined)
+  );
 }
 
 /** "Correct line 16" makes "correct the setting" needless. */
 function yieldRepair(cause: Cause, { facts }: Suspect): Cause {
-  const isSameFile = Object.values(cause.message.facts).includes(facts["path"] ?? "?");
+  const isSameFile = Object.values(cause.message.facts).includes(readSubject(facts).path ?? "?");
   return isReadFromError(cause) || isSameFile ? { ...cause, repair: null } : cause;
 }
 
 /** A server that cannot read a file may call it damaged. */
 function restsOnLog({ quotes, message: { facts } }: Cause): boolean {
-  return quotes.length > 0 && !("path" in facts) && !("port" in facts);
+  const { path, port } = readSubject(facts);
+  return quotes.length > 0 && path === undefined && port === undefined;
 }
 
 function describeSuspect({ code, facts, server: { member, node }, peer }: Suspect): Message {

@@ -1,4 +1,5 @@
 // Compares a server with its last good state, and else with a healthy peer.
+import { readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Inquiry, InvestigatedServer } from "../../../engines/api/investigation";
 import { selectReference, type Baseline } from "./baselines";
@@ -69,7 +70,7 @@ async function compareServer(
   const own = [
     ...listExpiredCertificates(now),
     ...ignored,
-    ...changes.filter(({ facts }) => ignored.every((one) => one.facts["path"] !== facts["path"])),
+    ...changes.filter(({ facts }) => ignored.every((one) => readSubject(one.facts).path !== readSubject(facts).path)),
     ...listTakenPorts(now, before),
     ...listForeignFiles(now, before, server.account),
   ];

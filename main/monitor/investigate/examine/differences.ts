@@ -1,5 +1,7 @@
 // Lists how a server's environment differs from an earlier state of its own, or from a peer's.
+import { readFacts, readSubject } from "../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../contract/i18n/message";
+import type { LineFacts } from "../../../../contract/model/message-facts";
 import type { Facts } from "../../../engines/shared/investigate/causes";
 import { isSafeToHandOver } from "../../../engines/shared/investigate/check-paths";
 import { isInside } from "../../../engines/shared/investigate/disk-usage";
@@ -38,7 +40,7 @@ export function listDifferences(comparison: Comparison): readonly Difference[] {
   const mounts = compareMounts(comparison);
   // Everything differs on another disk.
   const isOnSameDisk = ({ facts }: Difference): boolean =>
-    !mounts.some((mount) => isInside(String(facts["path"]), String(mount.facts["path"])));
+    !mounts.some((mount) => isInside(String(readSubject(facts).path), String(readSubject(mount.facts).path)));
   return [
     ...mounts,
     ...comparePaths(comparison).filter(isOnSameDisk),
@@ -178,7 +180,7 @@ function compareFiles({ before, now, isPeer }: Comparison): readonly Difference[
 }
 
 function markRestriction(change: Difference, before: Fingerprint): Difference {
-  const { path, line, text } = change.facts;
+  const { path, line, text } = readFacts<LineFacts>(change.facts);
   const isInUnit = line !== undefined && String(path).includes("/systemd/");
   const words = isInUnit ? listRestrictionErrors(String(text), before.values.limit) : [];
   return words.length === 0 ? change : { ...change, words, breaks: "server" };
@@ -205,7 +207,7 @@ function compareLines(
   const changes = added.flatMap((one): readonly Difference[] => {
     const former = removed.find(({ name }) => name === one.name);
     if (isPeer && former !== undefined) return [];
-    const facts = { path, line: String(one.line), text: one.text, former: former?.text ?? "" };
+    const facts = { path, line: String(one.line), text: one.text, former: former?.text ?? "" } satisfies LineFacts;
     const words = [...listSettingWords(one), `line ${one.line}`];
     if (former === undefined) return [{ code: "investigate/differs.line-added", facts, words }];
     return [{ code: `investigate/differs.${former.text === one.text ? "line-secret" : "line-changed"}`, facts, words }];
@@ -214,7 +216,7 @@ function compareLines(
     .filter((one) => !added.some(({ name }) => name === one.name))
     .map(({ text, name }): Difference => ({
       code: "investigate/differs.line-removed",
-      facts: { path, text },
+      facts: { path, text } satisfies LineFacts,
       words: [name].filter(isTelling),
     }));
   return [...changes, ...losses];

@@ -1,4 +1,5 @@
 // The stages that test a server's process, its directories and its connections.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { isProved, selectBestCauses } from "../../../../contract/logic/diagnoses";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../engines/api/investigation";
 import {
@@ -26,7 +27,7 @@ export async function addProcessFaults(inquiry: Inquiry<unknown>, found: CheckRe
   );
   const faults = causes.map((cause) => gradeFault(inquiry, cause));
   // That a process runs is worth saying only of the server that has failed.
-  const notes = isFailure(inquiry) ? ruledOut.filter(({ facts }) => isSubject(inquiry, facts["member"])) : [];
+  const notes = isFailure(inquiry) ? ruledOut.filter(({ facts }) => isSubject(inquiry, getNamedMember(facts))) : [];
   return {
     ...found,
     causes: selectBestCauses([...faults, ...(found.causes ?? [])]),

@@ -1,4 +1,5 @@
 // The stage that turns to the servers' logs when no test has found a cause.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { getLineBody } from "../../../../contract/logic/log-entries";
 import { parseLogHead } from "../../../../contract/logic/log-head";
@@ -47,7 +48,7 @@ function blameLastErrors(result: ExaminationResult, comparisons: readonly Server
 /** Only the first few notes are shown, so those about the finding's own server come first. */
 function arrangeEvidence(result: ExaminationResult, affected: readonly InvestigatedServer[]): ExaminationResult {
   const { ruledOut = [], unread = [] } = result;
-  const rank = ({ facts }: Message): number => affected.findIndex(({ member }) => member === facts["member"]);
+  const rank = ({ facts }: Message): number => affected.findIndex(({ member }) => member === getNamedMember(facts));
   const count = affected.length - maxServers;
   return {
     ...result,
@@ -79,7 +80,7 @@ async function findNewErrors(inquiry: Inquiry<unknown>, servers: readonly Invest
 
 /** An error that began with the finding says more than the last one of the same log. */
 function addNewErrors(result: ExaminationResult, { causes = [] }: CheckResult): ExaminationResult {
-  const explained = causes.map(({ message }) => message.facts["member"]);
+  const explained = causes.map(({ message }) => getNamedMember(message.facts));
   const lastErrors = (result.lastErrors ?? []).filter(({ member }) => !explained.includes(member));
   return { ...result, causes, lastErrors };
 }

@@ -1,4 +1,5 @@
 // Finds the client whose connections have used up a server's open files. It would use up a higher limit too.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { rankBy } from "../../../../contract/logic/activity";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../engines/api/investigation";
@@ -43,7 +44,7 @@ export async function checkOpenFiles(inquiry: Inquiry<unknown>, server: Investig
 }
 
 async function refine(inquiry: Inquiry<unknown>, cause: Cause): Promise<Cause> {
-  const server = inquiry.servers.find(({ member }) => member === cause.message.facts["member"]);
+  const server = inquiry.servers.find(({ member }) => member === getNamedMember(cause.message.facts));
   const { quotes } = cause;
   if (server?.port == null || isInContainer(server) || !quotes.some(({ text }) => openFilesPattern.test(text)))
     return cause;
@@ -63,7 +64,7 @@ async function refine(inquiry: Inquiry<unknown>, cause: Cause): Promise<Cause> {
 function recallHolder({ finding }: Inquiry<unknown>, { member, isStopped }: InvestigatedServer): Cause | undefined {
   if (!isStopped) return undefined;
   return finding.diagnosis?.causes.find(
-    ({ message }) => message.code === holderCode && message.facts["member"] === member,
+    ({ message }) => message.code === holderCode && getNamedMember(message.facts) === member,
   );
 }
 

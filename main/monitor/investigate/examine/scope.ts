@@ -1,4 +1,5 @@
 // Decides which servers an examination reads, and how much a fault on one of them proves.
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { leadsTo } from "../../../../contract/logic/consequences";
 import { isDoubt } from "../../../../contract/logic/findings";
 import { groupBy } from "../../../../contract/logic/lists";
@@ -71,7 +72,7 @@ export function isFailure(inquiry: Inquiry<unknown>): boolean {
 }
 
 export function gradeFault(inquiry: Inquiry<unknown>, cause: Cause): Cause {
-  const isOwn = selectSubject(inquiry).some(({ member }) => member === cause.message.facts["member"]);
+  const isOwn = selectSubject(inquiry).some(({ member }) => member === getNamedMember(cause.message.facts));
   // A server may be unreadable for a reason of Evenkeel's own, such as its password.
   return isOwn && isFailure(inquiry) && !isDoubt(inquiry.finding) ? cause : { ...cause, certainty: "likely" };
 }

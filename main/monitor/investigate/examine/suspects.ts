@@ -1,8 +1,11 @@
 // The stages that compare each server with its last good state, and suspect what has changed.
+import { getNamedMember, readFacts, type ErrorFacts, readSubject } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { explainExit } from "../../../../contract/logic/exit-cause";
 import { isDoubt } from "../../../../contract/logic/findings";
 import type { Cause } from "../../../../contract/model/diagnosis";
+import type { OnsetFacts } from "../../../../contract/model/finding-facts";
+import type { QuotedRepairFacts } from "../../../../contract/model/message-facts";
 import type { CheckResult, Inquiry } from "../../../engines/api/investigation";
 import { listServiceLogSources } from "../../../engines/shared/control/logs";
 import { hasCause, maxServersPerCheck as maxServers, mergeResults } from "../../../engines/shared/investigate/causes";
@@ -60,7 +63,7 @@ export async function addLossesOfRestarted(
 /** A server that fails before it opens its log leaves the requested shutdown as the log's last word. */
 function dropOutdatedStop(found: CheckResult, comparisons: readonly ServerComparison[]): CheckResult {
   const causes = (found.causes ?? []).flatMap((cause): readonly Cause[] => {
-    const state = comparisons.find(({ server }) => server.member === cause.message.facts["member"]);
+    const state = comparisons.find(({ server }) => server.member === getNamedMember(cause.message.facts));
     if (state === undefined || !isPlainStop(cause)) return [cause];
     if (state.isUnread) return [{ ...cause, certainty: "likely" }];
     return state.hasFailed || state.isStarting === true ? [] : [cause];
@@ -71,10 +74,10 @@ function dropOutdatedStop(found: CheckResult, comparisons: readonly ServerCompar
 /** A repair points to the file that was edited last, which misleads if the server has run well with every line of it. */
 function dropNeedlessHint(cause: Cause, comparisons: readonly ServerComparison[]): Cause {
   const { message, repair } = cause;
-  const comparison = comparisons.find(({ server }) => server.member === message.facts["member"]);
+  const comparison = comparisons.find(({ server }) => server.member === getNamedMember(message.facts));
   if (repair?.code !== "investigate/repair-after-edit" || comparison?.wellAtMs == null) return cause;
-  if (comparison.own.some(({ facts }) => facts["path"] === repair.facts["path"])) return cause;
-  return { ...cause, repair: { code: String(repair.facts["repair"]), facts: repair.facts } };
+  if (comparison.own.some(({ facts }) => readSubject(facts).path === readSubject(repair.facts).path)) return cause;
+  return { ...cause, repair: { code: readFacts<QuotedRepairFacts>(repair.facts).repair ?? "", facts: repair.facts } };
 }
 
 async function listSuspects(
@@ -103,7 +106,7 @@ async function describeSymptom(
   known: CheckResult,
 ): Promise<Symptom> {
   const { firstSeenAt, facts } = inquiry.finding;
-  const beganAtMs = Math.min(firstSeenAt, Number(facts["onsetAt"] ?? firstSeenAt));
+  const beganAtMs = Math.min(firstSeenAt, readFacts<OnsetFacts>(facts).onsetAt ?? firstSeenAt);
   const { causes = [], lastErrors = [] } =
     isAboutExit(inquiry) || hasCause(known)
       ? known
@@ -111,7 +114,10 @@ async function describeSymptom(
   const quotes = [...causes.flatMap((one) => one.quotes), ...lastErrors].filter(
     ({ member }) => member === server.member,
   );
-  const said = [...quotes.map(({ text }) => text), ...causes.map(({ message }) => message.facts["error"] ?? "")];
+  const said = [
+    ...quotes.map(({ text }) => text),
+    ...causes.map(({ message }) => readFacts<ErrorFacts>(message.facts).error ?? ""),
+  ];
   if (!isAboutExit(inquiry) && !hasFailed)
     return { beganAtMs, hasRestarted, errors: said.join("\n"), server: isFailure(inquiry) ? "failing" : "running" };
 

@@ -5,6 +5,7 @@ import { hasFindingTrait, hasRecoveryTrait } from "../../../../contract/logic/tr
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { withChanges } from "../../../../contract/logic/with-changes";
 import type { Assessment } from "../../../../contract/model/assessment";
+import type { PlannedStopFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import { lookUpConsequences } from "../../../engines/api/consequences";
 import { commonConsequences } from "../../assess/common-findings";
@@ -42,7 +43,7 @@ export function describeStop(
   const { operator, at, members } = stop;
   const isSplit = findings.some((one) => hasFindingTrait(one, "split-brain") && one.level !== "unknown");
   if (!isSplit && isDowntimePlanned(stop, assessment.takenAt))
-    return buildFinding(plannedStopCode, { operator, at }, at);
+    return buildFinding(plannedStopCode, { operator, at } satisfies PlannedStopFacts, at);
   const what = members.length > 0 ? { members: formatNameList(members) } : { headline: "platform/jobs-stopped" };
   return buildFinding(partlyStoppedCode, { operator, at, ...what }, at);
 }

@@ -2,6 +2,7 @@
 import { findSubjectHost } from "../../../../contract/logic/subjects";
 import { findOpenInterval } from "../../../../contract/logic/windows";
 import type { Assessment } from "../../../../contract/model/assessment";
+import type { MaintenanceFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { Cluster } from "../../../../contract/model/inventory";
 import type { Maintenance } from "../../../../contract/model/maintenance";
@@ -62,7 +63,7 @@ export function describeWindows(
       code: "assess/InMaintenance",
       level: "watch",
       subject: isForCluster ? { kind: "cluster" } : { kind: "node", node },
-      facts: { node, untilMs, reason, count: own.length },
+      facts: { node, untilMs, reason, count: own.length } satisfies MaintenanceFacts,
       evidence: [],
       firstSeenAt: sinceMs,
       causedBy: null,

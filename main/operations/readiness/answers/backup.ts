@@ -1,7 +1,9 @@
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { describeBackupSource, describeLastUsableBackup, findLastSuccess } from "../../../../contract/logic/backups";
 import { summarizeBackups } from "../../../../contract/logic/statements/last-backup";
 import type { BackupStatus } from "../../../../contract/model/backups";
+import type { BackupFacts } from "../../../../contract/model/finding-facts";
 import type { Cluster } from "../../../../contract/model/inventory";
 import { backupFindings } from "../../../monitor/assess/backups";
 import type { ReadinessFacts } from "../facts";
@@ -62,7 +64,7 @@ function listBackupFindings({ assessment }: ReadinessFacts): ReadinessFacts["ass
 function hasSoundSource(facts: ReadinessFacts, sources: readonly BackupStatus[]): boolean {
   const faulty = listBackupFindings(facts)
     .filter(({ code }) => code !== "backup/RestoreTestOverdue")
-    .map((finding) => finding.facts["name"]);
+    .map((finding) => readFacts<BackupFacts>(finding.facts).name);
   return sources.some(({ source, reading }) => findLastSuccess(reading) !== undefined && !faulty.includes(source.name));
 }
 
@@ -78,7 +80,9 @@ function listFaults(facts: ReadinessFacts): readonly FoundRisk[] {
     identity: [finding.code, finding.subject],
     findings: [finding],
     level: "watch",
-    problem: createMessage("readiness/risk.backup-faulty", { source: finding.facts["name"] ?? "" }),
+    problem: createMessage("readiness/risk.backup-faulty", {
+      source: readFacts<BackupFacts>(finding.facts).name ?? "",
+    }),
     reasons: [describeFinding(facts, finding)],
     fix: createFix(cluster, createMessage("readiness/fix.repair-backup", { name: cluster.name }), {
       advice: [describeFinding(facts, finding, "remedy")],

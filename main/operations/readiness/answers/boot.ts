@@ -1,9 +1,11 @@
 // The two questions about a reboot: do the servers come back, and does a replaced primary stay down?
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { removeDuplicates } from "../../../../contract/logic/lists";
 import { describeLeadership } from "../../../../contract/logic/statements/leadership";
 import { findOffer, hasRoleTrait } from "../../../../contract/logic/traits";
 import { formatNameList } from "../../../../contract/logic/verdicts";
+import type { ConnectionObstacleFacts } from "../../../../contract/model/message-facts";
 import type { ReadinessFix } from "../../../../contract/model/readiness";
 import type { DriftReport, Instruction } from "../../../../contract/model/verification";
 import { judgeConnections } from "../../../engines/shared/connections/rule";
@@ -97,7 +99,14 @@ function buildBootRisk(facts: ReadinessFacts, staying: readonly ServerBoot[]): F
 /** The fix is that of a lost leader with the same cause, so that it is listed once. */
 function buildConnectionRisk({ cluster }: ReadinessFacts, reasons: readonly Message[]): FoundRisk {
   return {
-    identity: ["connections", reasons.map(({ facts }) => [facts["members"], facts["peer"], facts["connectionCause"]])],
+    identity: [
+      "connections",
+      reasons.map(({ facts }) => [
+        readFacts<ConnectionObstacleFacts>(facts).members,
+        readFacts<ConnectionObstacleFacts>(facts).peer,
+        readFacts<ConnectionObstacleFacts>(facts).connectionCause,
+      ]),
+    ],
     level: "watch",
     problem: createMessage("readiness/risk.cut-off"),
     reasons,

@@ -1,8 +1,10 @@
 // The two questions about whether the servers are alike: in their data, and in their settings.
+import { readFacts, readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { removeDuplicates } from "../../../../contract/logic/lists";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { dataDiffersCode, describeVerification } from "../../../../contract/logic/verification";
+import type { ShortfallFacts, DataDifferenceFacts } from "../../../../contract/model/finding-facts";
 import type { Cluster } from "../../../../contract/model/inventory";
 import type { DriftEntry } from "../../../../contract/model/verification";
 import type { ReadinessFacts } from "../facts";
@@ -66,7 +68,7 @@ function findDifferences(facts: ReadinessFacts): Verdict | null {
       opens: consistencyTab,
     }),
   };
-  const atMs = Math.max(...findings.map(({ facts: { foundAt } }) => Number(foundAt)));
+  const atMs = Math.max(...findings.map(({ facts }) => readFacts<DataDifferenceFacts>(facts).foundAt ?? NaN));
   return { answer: "no", summary: createMessage("readiness/short.differ"), atMs, risks: [risk] };
 }
 
@@ -93,7 +95,9 @@ export function answerSettings({ cluster, drift }: ReadinessFacts): Verdict {
 
 /** The other entries are a successor's shortfalls, which have a code in place of a setting's name. */
 function isAboutSetting({ details }: DriftEntry): boolean {
-  return details.some(({ facts }) => facts["shortfall"] === undefined || facts["setting"] !== undefined);
+  return details.some(
+    ({ facts }) => readFacts<ShortfallFacts>(facts).shortfall === undefined || readSubject(facts).setting !== undefined,
+  );
 }
 
 function buildDriftRisk(cluster: Cluster, entries: readonly DriftEntry[]): FoundRisk {
@@ -110,7 +114,7 @@ function buildDriftRisk(cluster: Cluster, entries: readonly DriftEntry[]): Found
     reasons: entries.flatMap(({ setting, details }) =>
       // A successor's shortfall is a whole sentence. The other details only list servers and their value.
       details.map(({ code, facts }) =>
-        facts["shortfall"] === undefined
+        readFacts<ShortfallFacts>(facts).shortfall === undefined
           ? createMessage("readiness/settings.detail", { ...facts, named: setting, detail: code })
           : { code, facts },
       ),

@@ -1,8 +1,10 @@
 // Brings every finding into the answers that its declared consequences contradict, so that readiness knows what `check` knows.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { listConsequences, type DeclaredHarm } from "../../../../contract/logic/consequences";
 import { groupBy, removeDuplicates } from "../../../../contract/logic/lists";
 import { findPlannedStop } from "../../../../contract/logic/platform";
+import type { ShortfallFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { ReadinessQuestion } from "../../../../contract/model/readiness";
 import type { ReadinessFacts } from "../facts";
@@ -68,7 +70,7 @@ function heedGroup(facts: ReadinessFacts, verdicts: Verdicts, group: FindingGrou
 /** The shortfalls of successors are the predictor's reasons if they leave none that could take over. */
 function isQuotedByPredictor(verdicts: Verdicts, group: FindingGroup): boolean {
   const reasons = verdicts["host-loss"].risks?.flatMap((risk) => risk.reasons ?? []) ?? [];
-  return group.every(({ facts }) => reasons.some(({ code }) => code === facts["shortfall"]));
+  return group.every(({ facts }) => reasons.some(({ code }) => code === readFacts<ShortfallFacts>(facts).shortfall));
 }
 
 /** The predictor's "no" already names the servers that are down or missing, and a symptom is named by its cause. */
@@ -95,7 +97,7 @@ function buildRisk(facts: ReadinessFacts, group: FindingGroup, { harm, occasion 
   const { cluster } = facts;
   const [first] = group;
   return {
-    identity: [first.code, removeDuplicates(group.map(({ facts: { shortfall } }) => shortfall))],
+    identity: [first.code, removeDuplicates(group.map(({ facts }) => readFacts<ShortfallFacts>(facts).shortfall))],
     findings: group,
     level: group.some(({ level }) => level === "critical") ? "critical" : "watch",
     problem: describeHarm({ harm, occasion }),

@@ -1,3 +1,4 @@
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { groupBy, removeDuplicates } from "../../../../contract/logic/lists";
 import { isServerFailure, listRootCauseFindings } from "../../../../contract/logic/findings";
@@ -7,6 +8,7 @@ import { listSuggestedActions } from "../../../../contract/logic/suggested-actio
 import { getFindingKind } from "../../../../contract/logic/traits";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { maxEvidencePerFinding, type Finding } from "../../../../contract/model/health";
+import type { PlaceFacts } from "../../../../contract/model/message-facts";
 import type { FailureDomain, LossEffect, ReadinessFix } from "../../../../contract/model/readiness";
 import { findServiceFault } from "../../../monitor/problems/service-fault";
 import type { ObservedCluster, ReadinessFacts } from "../facts";
@@ -123,7 +125,7 @@ function summarizeStops(predictions: readonly DomainPrediction[]): Message {
 function summarizeSurvival(needsFailover: boolean, tools: string, ofPlaces: readonly FoundRisk[]): Message {
   const [place] = ofPlaces;
   if (place !== undefined)
-    return createMessage("readiness/short.not-place", { kind: place.problem.facts["kind"] ?? "" });
+    return createMessage("readiness/short.not-place", { kind: readFacts<PlaceFacts>(place.problem.facts).kind ?? "" });
   if (tools !== "") return createMessage("readiness/short.by-tool", { tools });
   return createMessage(needsFailover ? "readiness/short.by-failover" : "readiness/short.yes");
 }
@@ -266,7 +268,7 @@ function listPlaceRisks(facts: ReadinessFacts, predictions: readonly DomainPredi
 function buildPlaceRisk(facts: ReadinessFacts, group: readonly [Weakness, ...Weakness[]]): FoundRisk {
   const [{ domain, cause }] = group;
   const { cluster } = facts.observed.get(cause.clusterId) ?? facts;
-  const place = { kind: domain.kind, place: domain.name };
+  const place = { kind: domain.kind, place: domain.name } satisfies PlaceFacts;
   const nodes = formatNameList(domain.nodes.filter((name) => cluster.nodes.some(({ node }) => node === name)));
   return {
     identity: [domain.kind, domain.name, cause.clusterId],

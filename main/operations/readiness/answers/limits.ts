@@ -1,14 +1,16 @@
 // A limit stops clients without any failure, so it contradicts no answer. Its risks are listed with those of the first question.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage } from "../../../../contract/i18n/message";
 import { groupBy, removeDuplicates } from "../../../../contract/logic/lists";
+import type { LimitFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { ReadinessFacts } from "../facts";
 import { createFix, describeFinding, formatCommand, type FoundRisk, type Verdict } from "./parts";
 
 export function addLimits(facts: ReadinessFacts, verdict: Verdict): Verdict {
   const { findings, limits } = facts.assessment;
-  const reported = findings.filter((one) => "limitKind" in one.facts);
-  const groups = groupBy(reported, (one) => `${one.code} ${one.facts["limitKind"]}`);
+  const reported = findings.filter((one) => readFacts<LimitFacts>(one.facts).limitKind !== undefined);
+  const groups = groupBy(reported, (one) => `${one.code} ${readFacts<LimitFacts>(one.facts).limitKind}`);
   const unread = (limits?.unread ?? []).flatMap(({ kind, reason }) => [
     createMessage("limit/unread", { limitKind: kind }),
     reason,
@@ -22,11 +24,12 @@ export function addLimits(facts: ReadinessFacts, verdict: Verdict): Verdict {
 
 function buildRisk(facts: ReadinessFacts, group: readonly [Finding, ...Finding[]]): FoundRisk {
   const { cluster } = facts;
-  const [{ code, level, facts: own }] = group;
-  const params = { limitKind: own["limitKind"] ?? "", name: cluster.name };
-  const isMeasured = "used" in own;
+  const [{ code, level }] = group;
+  const { limitKind = "", used } = readFacts<LimitFacts>(group[0].facts);
+  const params = { limitKind, name: cluster.name };
+  const isMeasured = used !== undefined;
   return {
-    identity: [code, params.limitKind, group.map((one) => String(one.facts["subject"])).toSorted()],
+    identity: [code, params.limitKind, group.map((one) => readFacts<LimitFacts>(one.facts).subject ?? "").toSorted()],
     findings: group,
     level: level === "unknown" ? "unknown" : "watch",
     problem: createMessage(isMeasured ? "limit/risk" : "limit/risk.unread", params),

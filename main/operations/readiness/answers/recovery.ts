@@ -1,3 +1,4 @@
+import { getNamedNode } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { leadsTo } from "../../../../contract/logic/consequences";
 import { groupBy, removeDuplicates } from "../../../../contract/logic/lists";
@@ -131,8 +132,8 @@ function describeBlocked(action: string, blockers: readonly Blocker[]): Message 
 }
 
 function createSudoFix({ cluster }: ReadinessFacts, messages: readonly Message[]): ReadinessFix {
-  const steps = groupBy(messages, ({ facts }) => String(facts["node"])).map((own) => {
-    const node = String(own[0].facts["node"]);
+  const steps = groupBy(messages, ({ facts }) => getNamedNode(facts) ?? "").map((own) => {
+    const node = getNamedNode(own[0].facts) ?? "";
     const lines = new Set(own.flatMap((one) => getSudoers(one)?.split("\n") ?? []));
     return { nodes: [node], place: createMessage("readiness/place.sudoers", { node }), text: [...lines].join("\n") };
   });

@@ -2,6 +2,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { Cluster } from "../../../../contract/model/inventory";
+import type { UnmonitoredDutyFacts } from "../../../../contract/model/message-facts";
 import type { LossEffect } from "../../../../contract/model/readiness";
 import { findClientTarget } from "../../../engines/shared/client-routing/settings";
 import { listAncestors, type ProcessRow } from "../../../engines/shared/control/process-table";
@@ -87,7 +88,14 @@ function describeUnsavedServers({ node, processes }: HostContents, scene: DutySc
     if (rows.length === 0) return [];
     const servers = formatNameList([...new Set(rows.map((row) => findUnit(row) ?? row.name))]);
     const effect = kind === "unsaved-server" ? "unknown" : "none";
-    return [{ kind, node, effect, message: createMessage(`readiness/duty.${kind}`, { node, servers }) }];
+    return [
+      {
+        kind,
+        node,
+        effect,
+        message: createMessage(`readiness/duty.${kind}`, { node, servers } satisfies UnmonitoredDutyFacts),
+      },
+    ];
   };
   return [
     ...describe(

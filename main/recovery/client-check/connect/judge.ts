@@ -1,5 +1,6 @@
 // The one rule for a server that answers Evenkeel on its own host, while other hosts cannot connect.
 import { sumBy } from "../../../../contract/logic/activity";
+import type { ClosedPortFacts } from "../../../../contract/model/finding-facts";
 import type { Finding } from "../../../../contract/model/health";
 import type { ClientEndpoint } from "../../../engines/api/clients";
 import { minClientRate, type Loss } from "../clientele";
@@ -85,7 +86,7 @@ function judgeOneOfSeveral(closure: Closure, { rates, cluster: { lostAtMs } }: P
   return { level: "watch", consequences: ["some-clients-refused eventually"] };
 }
 
-export function listClosureFacts({ endpoint: { member, port, setting }, host, testers }: Closure): Finding["facts"] {
+export function listClosureFacts({ endpoint: { member, port, setting }, host, testers }: Closure): ClosedPortFacts {
   return { member, host, port: String(port), setting, testers: testers.join(", ") };
 }
 

@@ -1,6 +1,8 @@
 // Reads whether clients can write, many times a second. A sample is a poll that reuses every slow reading.
+import { readFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Cluster } from "../../../../contract/model/inventory";
+import type { QuotedFindingFacts } from "../../../../contract/model/message-facts";
 import type { Clock } from "../../../base/clock";
 import type { AnyEngine } from "../../../engines/api/engine";
 import { findClientAddressFault } from "../../../engines/shared/client-routing/client-address";
@@ -48,5 +50,7 @@ export function createServiceSampler(
 
 /** Returns the confirmed critical finding that a run's verdict would name. */
 export function findCriticalFinding({ code, facts }: Message): Message | null {
-  return code === "recovery/done-still-critical" ? { code: String(facts["finding"]), facts } : null;
+  return code === "recovery/done-still-critical"
+    ? { code: readFacts<QuotedFindingFacts>(facts).finding ?? "", facts }
+    : null;
 }

@@ -1,4 +1,5 @@
 // Runs the application's own query from another host than the server's. Its rows are dropped unread.
+import { readFacts, type ErrorFacts } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { redact } from "../../../../contract/logic/redact";
 import { toTextPattern } from "../../../../contract/logic/text-pattern";
@@ -63,6 +64,6 @@ async function askFrom(
 
 /** An error can quote a row's value, as a failed cast does. */
 function withoutValues({ code, facts }: Message): Message {
-  const { problem } = facts;
+  const { problem } = readFacts<ErrorFacts>(facts);
   return { code, facts: typeof problem === "string" ? { ...facts, problem: toTextPattern(redact(problem)) } : facts };
 }

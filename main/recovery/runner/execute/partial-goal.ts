@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { findSuccessCaveat } from "../../../../contract/logic/run-caveat";
 import type { RunRecord } from "../../../../contract/model/recovery";
@@ -24,7 +25,7 @@ export function getRemainingGoal(run: RunRecord): readonly Condition[] {
       .map(({ step }) => step.independentPart);
     if (providers.includes(undefined)) return true;
     return !parts.some(
-      (part) => providers.includes(part) || (part !== run.target && part === condition.facts["member"]),
+      (part) => providers.includes(part) || (part !== run.target && part === getNamedMember(condition.facts)),
     );
   });
 }

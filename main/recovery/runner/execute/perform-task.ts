@@ -1,4 +1,5 @@
 // Reaches the command of a task while it runs, and keeps its secrets out of what it prints.
+import { readFacts, type ErrorFacts } from "../../../../contract/i18n/facts";
 import { removedMarker } from "../../../../contract/logic/custom-commands";
 import { hideQuotedOutput } from "../../../../contract/logic/restrict-runs";
 import type { RecoveryStepCommand } from "../../../engines/api/recovery";
@@ -32,7 +33,7 @@ export function hideSecretsInOutcome(outcome: StepOutcome, effect: RecoveryStepC
     return { ...outcome, output, problem: outcome.problem && hideQuotedOutput(outcome.problem) };
   }
   const { problem } = outcome;
-  const said = problem?.facts["said"];
+  const said = readFacts<ErrorFacts>(problem?.facts).said;
   return {
     ...outcome,
     output: hideSecrets(outcome.output, effect),

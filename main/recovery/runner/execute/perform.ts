@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { RecoveryStepCommand, SecretLookupQuery, RecoveryStepServiceRequest } from "../../../engines/api/recovery";
 import { readStartFailure } from "../../../engines/shared/control/start-failure";
 import { verifyPlanCommandsOnHost } from "../../../engines/shared/control/verify";
@@ -20,7 +21,7 @@ import { parseJsonObject } from "../../../remote/probe/parse/json";
 import { formatServiceCallAddress, formatServiceCall } from "../../../remote/probe/format-query";
 import { quoteMysqlString } from "../../../remote/probe/parse/mysql-quote";
 import { OutcomeUnknownError } from "../../../remote/probe/wire/service-login";
-import { type ServiceClient } from "../../../remote/probe/wire/wire";
+import type { ServiceClient } from "../../../remote/probe/wire/wire";
 import { readRelayedInput } from "./perform-relay";
 import type { KnownPrograms } from "../../../engines/api/programs";
 import { formatCalls, isShownWithoutAddresses } from "./format-calls";
@@ -239,7 +240,7 @@ export function createRecoveryStepExecutor(deps: {
 function removeSecret(outcome: StepOutcome, secret: string): StepOutcome {
   if (outcome.kind !== "answered" || outcome.problem === null || secret === "") return outcome;
   const { code, facts } = outcome.problem;
-  const problem = String(facts["problem"])
+  const problem = getProblemText(facts)
     .replace(/ near '.*/s, "")
     .replaceAll(secret, "[removed]");
   return { ...outcome, output: problem, problem: { code, facts: { ...facts, problem } } };

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { QuotedFindingFacts } from "../../../../contract/model/message-facts";
 import type { HealthRule } from "../../../engines/api/findings";
 import type { ConfirmedOrSuspectedProblem } from "../../../engines/api/rules";
 
@@ -11,7 +12,10 @@ export function describeSuccessfulRun<S>(rules: readonly HealthRule<S>[], snapsh
   const critical = listCriticalProblems(rules, snapshot);
   const confirmed = critical.find(({ unconfirmedReason }) => unconfirmedReason === undefined);
   if (confirmed !== undefined)
-    return createMessage("recovery/done-still-critical", { ...confirmed.facts, finding: confirmed.code });
+    return createMessage("recovery/done-still-critical", {
+      ...confirmed.facts,
+      finding: confirmed.code,
+    } satisfies QuotedFindingFacts);
   const [suspected] = critical;
   return suspected === undefined
     ? createMessage("recovery/verified")

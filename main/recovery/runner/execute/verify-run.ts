@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { findSuccessCaveat } from "../../../../contract/logic/run-caveat";
 import { getStateAfterRollback } from "../plan/guards";
@@ -149,7 +150,7 @@ function recordElectedLeader(live: ActiveRecoveryRunHandle, observation: Snapsho
 /** Returns the host of the member that the first unmet condition is about. */
 function findAwaitedHost(observation: SnapshotConditionChecker, goal: readonly Condition[]): string | undefined {
   const unmet = goal.find((condition) => observation.missing([condition]) !== null);
-  return unmet && observation.listProcesses().find(({ member }) => member === unmet.facts["member"])?.node;
+  return unmet && observation.listProcesses().find(({ member }) => member === getNamedMember(unmet.facts))?.node;
 }
 
 function describeVerifiedUndo({ rollback }: RunExecutionContext): Message {

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { getNamedMember, readSubject } from "../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Cluster } from "../../../../contract/model/inventory";
 import type { Plan, PlanStep } from "../../../../contract/model/recovery";
@@ -112,7 +113,7 @@ function formatStepCommand(step: PlanStep | undefined): string {
  */
 function summarizeKnownLosses(effects: Plan["effects"] = []): readonly unknown[] {
   return effects.filter(isLastingLoss).map(({ message: { code, facts }, lostBytes }) => {
-    const size = lostBytes ?? facts["count"];
+    const size = lostBytes ?? readSubject(facts).count;
     return [code, typeof size === "number" ? Math.floor(Math.log2(Math.max(1, size))) : null];
   });
 }
@@ -128,6 +129,6 @@ function summarizeWrongRole({ when, stop }: NonNullable<PlanStep["wrongRole"]>):
 function listEndedBackups(warnings: readonly Message[]): readonly string[] {
   return warnings
     .filter(({ code }) => code === "safety/warning.ends-backup")
-    .map(({ facts }) => `${String(facts["member"])}: ${String(facts["name"])}`)
+    .map(({ facts }) => `${getNamedMember(facts) ?? ""}: ${String(readSubject(facts).name)}`)
     .toSorted();
 }

@@ -1,6 +1,7 @@
 import type { Cluster } from "../../../../contract/model/inventory";
 import { redactNamedSecrets } from "../../../../contract/logic/redact";
 import { listRecoveryOptionErrors } from "../../../../contract/logic/recovery-options";
+import type { RepeatedRunFacts } from "../../../../contract/model/message-facts";
 import type {
   PlanConfirmationMethod,
   RecoveryOptionValues,
@@ -12,13 +13,14 @@ import type {
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { getRollingProgress } from "../../../../contract/logic/rolling-progress";
-import type {
-  Condition,
-  CommandWithConditions,
-  RecoveryStepCommand,
-  PlannedSteps,
-  RecoveryAction,
-  Step,
+import {
+  type Condition,
+  type CommandWithConditions,
+  type RecoveryStepCommand,
+  type PlannedSteps,
+  type RecoveryAction,
+  type Step,
+  preferredSuccessorOption,
 } from "../../../engines/api/recovery";
 import type { Engine } from "../../../engines/api/engine";
 import type { SettingFields } from "../../../engines/api/member";
@@ -51,7 +53,6 @@ import { showSteps, type StepDisplayDeps } from "./show-steps";
 import { confirmSalvage } from "./salvage";
 import { isSalvageStep } from "../../../../contract/logic/salvage";
 import { listResumeData } from "./resume-data";
-import { preferredSuccessorOption } from "../../../engines/api/recovery";
 import { describeHandover } from "./handover";
 import { describeOffClaim } from "./attested-hosts";
 import type { OffClaim } from "../../../fleet/inventory/signs-of-life";
@@ -237,7 +238,7 @@ export function draftRecoveryPlan(
       undoes: null,
       warnings: [
         ...(recentRunCount >= dailyRunCountWarningThreshold
-          ? [createWarning("recovery/often", [], { count: recentRunCount, target })]
+          ? [createWarning("recovery/often", [], { count: recentRunCount, target } satisfies RepeatedRunFacts)]
           : []),
         ...(steps.some(({ isTemporary }) => isTemporary) ? [createWarning("recovery/warning.restores", [])] : []),
         ...earlierRunWarnings,

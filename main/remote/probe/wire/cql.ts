@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import type { HostSshClient } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
 import { ServiceProtocolError } from "../wire-error";
@@ -87,7 +88,7 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
         try {
           return await query(statement);
         } catch (error) {
-          if (!(error instanceof ServiceProtocolError) || error.facts["code"] !== invalidQueryCode) throw error;
+          if (!(error instanceof ServiceProtocolError) || getProblemCode(error.facts) !== invalidQueryCode) throw error;
           session.invalidStatements.add(statement);
         }
       }

@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { getProblemCode } from "../../../../contract/i18n/facts";
 import type { Certificate } from "../../../../contract/model/certificates";
 import type { HostSshClient } from "../../ssh/access";
 import type { MysqlCall } from "../probe";
@@ -112,7 +113,7 @@ async function fetchPassword(attempt: LoginAttempt, passwords: ServicePasswordPr
 }
 
 function isAccessDenied(error: unknown): boolean {
-  return error instanceof ServiceProtocolError && accessDeniedCodes.includes(error.facts["code"]);
+  return error instanceof ServiceProtocolError && accessDeniedCodes.includes(getProblemCode(error.facts));
 }
 
 /** A MySQL server does not say whether an account has a password, so the only way to find out is to try without one. */

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import { Client, DatabaseError, type QueryResult } from "pg";
+import { getProblemText } from "../../../../contract/i18n/facts";
 import { corkUntilNextTick } from "../../../base/cork";
 import type { HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
@@ -183,7 +184,7 @@ function detectUnsupportedLogin(
   node: string,
   user: string,
 ): ServiceProtocolError | null {
-  const type = /^Unknown authenticationOk message type (\d+)/.exec(String(problem.facts["problem"]))?.[1];
+  const type = /^Unknown authenticationOk message type (\d+)/.exec(getProblemText(problem.facts))?.[1];
   if (type === undefined) return null;
   const method = unsupportedLogins[type] ?? `method ${type}`;
   return new ServiceProtocolError("login-unsupported", { service, node, user, method }, problem);

@@ -1,3 +1,4 @@
+import type { RejectedPasswordFacts } from "../../../../contract/model/message-facts";
 import type { DialTarget } from "../../ssh/access";
 import type { SshError } from "../../ssh/ssh-error";
 import type { ServiceCall, TlsOptions } from "../probe";
@@ -51,7 +52,10 @@ export function createNoPasswordError(
   { wasRejected }: ServicePasswordAttempt,
   about: ServiceProtocolError["facts"],
 ): ServiceProtocolError {
-  return new ServiceProtocolError("password-missing", { ...about, ...(wasRejected === true && { cause: "rejected" }) });
+  return new ServiceProtocolError("password-missing", {
+    ...about,
+    ...(wasRejected === true && ({ cause: "rejected" } satisfies RejectedPasswordFacts)),
+  });
 }
 
 export function formatDialTarget(target: DialTarget): string {

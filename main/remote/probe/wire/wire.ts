@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { HostSshClient } from "../../ssh/access";
 import type { FourLetterWordCall, MysqlCall, SshForwardedCall, ServiceCall } from "../probe";
 import { ServiceProtocolError } from "../wire-error";
@@ -242,6 +243,6 @@ function suggestsTlsRequired({ kind }: ServiceCall, problem: unknown): boolean {
   // For PostgreSQL, only a pg_hba.conf rejection that mentions encryption shows that TLS is required. Unlike other
   // services, PostgreSQL does not signal this by dropping the connection.
   if (kind === "postgres")
-    return problem.kind === "login-refused" && unencryptedRefusalPattern.test(String(problem.facts["problem"]));
+    return problem.kind === "login-refused" && unencryptedRefusalPattern.test(getProblemText(problem.facts));
   return problem.kind === "connection-lost" || problem.kind === "garbled";
 }

@@ -6,6 +6,7 @@ import {
   type NegotiatedAlgorithms,
   type ServerHostKeyAlgorithm,
 } from "ssh2";
+import { getProblemText } from "../../../../contract/i18n/facts";
 import type { Clock } from "../../../base/clock";
 import { listAllowedAlgorithms, findTerrapinWeakness, readCryptoCapabilities } from "./algorithms";
 import type { Prompter } from "../prompter";
@@ -193,7 +194,7 @@ async function dialThrough(previousHop: Client, hop: ResolvedLogin, loss: Connec
     if (error.kind === "deadline") throw new SshError("silent", hop.host, { stage: "ssh/stage.jump" }, error);
     if (error.kind === "forwarding-refused") throw new SshError("jump-forbidden", hop.host, {}, error);
     if (error.kind !== "dial-refused") throw error;
-    const problem = String(error.facts["problem"]);
+    const problem = getProblemText(error.facts);
     throw new SshError("unreachable", hop.host, { address: hop.hostName, port: hop.port, problem }, error);
   }
 }
@@ -251,7 +252,7 @@ async function logIn(
         error.kind === "login-refused"
           ? new SshError("login-refused", hop.host, loginDetails, error)
           : isEndedByServer
-            ? new SshError("login-ended", hop.host, { ...loginDetails, problem: String(error.facts.problem) }, error)
+            ? new SshError("login-ended", hop.host, { ...loginDetails, problem: getProblemText(error.facts) }, error)
             : error;
       settle(refusal ?? attempts.failure() ?? findNegotiationError(hop, handshake) ?? ended);
     });

@@ -1,3 +1,4 @@
+import type { FileFacts } from "../../../../contract/model/message-facts";
 import { listAgentKeys, signWithAgent, type AgentKey } from "./agent";
 import type { SshIdentity } from "./identity";
 import { readKeyText, parsePrivateKeyText } from "./key-file";
@@ -63,7 +64,10 @@ export async function collectSshIdentities(
     ...files.flatMap(({ problem }) => (problem === null ? [] : [problem])),
     ...hardware.map(
       ({ blob, comment }) =>
-        new SshError("key-needs-system-ssh", login.host, { file: comment, keyType: getKeyType(blob) }),
+        new SshError("key-needs-system-ssh", login.host, {
+          file: comment,
+          keyType: getKeyType(blob),
+        } satisfies FileFacts),
     ),
     ...certificates.flatMap(({ problem }) => problem ?? []),
     ...unsigned.map(({ path }) => createKeyFileError(login.host, path, "ssh/key.certificate-alone")),
@@ -159,7 +163,10 @@ async function readIdentityFile(node: string, path: string, openKey: KeyUnlocker
         return { ...keyFile, publicKey: reading.publicKey ?? publicKey, open: () => openKey(path, text) };
       case "hardware": {
         const { keyType } = reading;
-        return { ...keyFile, problem: new SshError("key-needs-system-ssh", node, { file: path, keyType }) };
+        return {
+          ...keyFile,
+          problem: new SshError("key-needs-system-ssh", node, { file: path, keyType } satisfies FileFacts),
+        };
       }
       case "unsupported":
         return { ...keyFile, problem: new SshError("key-unsupported", node, { file: path, ...reading.facts }) };

@@ -1,3 +1,4 @@
+import type { FileFacts } from "../../../../contract/model/message-facts";
 import type { Prompter } from "../prompter";
 import { parsePrivateKeyText } from "./key-file";
 import type { PrivateKey } from "./private-key";
@@ -48,7 +49,10 @@ async function promptAndUnlock(
       case "unsupported":
         throw new SshError("key-unsupported", node, { file: identityFile, ...reading.facts });
       case "hardware":
-        throw new SshError("key-needs-system-ssh", node, { file: identityFile, keyType: reading.keyType });
+        throw new SshError("key-needs-system-ssh", node, {
+          file: identityFile,
+          keyType: reading.keyType,
+        } satisfies FileFacts);
       case "broken":
         throw new SshError("key-unreadable", node, { file: identityFile, problem: reading.problem });
       case "locked":

@@ -1,4 +1,5 @@
 // Compares a cluster with what the channel's previous report said of it.
+import { readSubject } from "../../../../contract/i18n/facts";
 import { listRootCauseFindings } from "../../../../contract/logic/findings";
 import { compareSeverity, getMostSevereLevel } from "../../../../contract/logic/level";
 import { listOpenRisks } from "../../../../contract/logic/readiness";
@@ -29,7 +30,7 @@ function summarizeRisks(readiness: ClusterReadiness): Entries {
   const open = listOpenRisks(readiness);
   return [...new Set(open.map(getRiskKey))].map((key) => {
     const own = open.filter((risk) => getRiskKey(risk) === key);
-    const count = own.reduce((sum, { problem }) => sum + Number(problem.facts["count"] ?? 1), 0);
+    const count = own.reduce((sum, { problem }) => sum + Number(readSubject(problem.facts).count ?? 1), 0);
     return { key, level: getMostSevereLevel(own), count };
   });
 }

@@ -1,4 +1,5 @@
 // Finds why running nodes see each other as down.
+import { getNamedMember } from "../../../../../contract/i18n/facts";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { resolveLookups } from "../../../api/lookups";
 import type { PlanLookup } from "../../../api/recovery";
@@ -55,7 +56,7 @@ export function checkGossipLinks(inquiry: Inquiry<CassandraSnapshot>): Promise<C
 
 /** Gossip through a third node can keep two nodes up for each other, although their own messages are dropped. */
 export function checkLinksToPeers(inquiry: Inquiry<CassandraSnapshot>): Promise<CheckResult> {
-  const from = findNode(inquiry.snapshot, String(inquiry.finding.facts["member"]));
+  const from = findNode(inquiry.snapshot, getNamedMember(inquiry.finding.facts) ?? "");
   const peers = inquiry.snapshot.nodes.filter((one) => one !== from && isServingClients(one));
   return checkPairs(inquiry, from === null ? [] : peers.map((to) => [from, to]));
 }

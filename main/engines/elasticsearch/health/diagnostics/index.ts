@@ -1,4 +1,6 @@
 // The server's files, and the checks that `findings.ts` uses.
+import { readFacts } from "../../../../../contract/i18n/facts";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Check, EngineDiagnostics, ServerFiles } from "../../../api/investigation";
 import { checkEach, createCause, selectSubject } from "../../../shared/investigate/causes";
 import { checkExit } from "../../../shared/investigate/check-exit";
@@ -8,6 +10,7 @@ import { findFullDisk } from "../../model/full-disk";
 import { buildFieldLimitCommand, createMappedFieldsProbe } from "../../reading/mapped-fields";
 import { buildLogin, type SearchMemberConfig, type searchSettings } from "../../settings";
 import type { SearchSnapshot } from "../../snapshot";
+import type { WatermarkFacts } from "../facts";
 
 /** A document is refused as a whole, so an index stays this many fields below its limit. A string takes two. */
 const fieldsPerDocument = 10;
@@ -26,7 +29,7 @@ const exitChecks = listExitChecks<SearchSnapshot>("elasticsearch", [checkExit()]
 
 export const checkDisk: Check<SearchSnapshot> = (inquiry) =>
   checkEach(selectSubject(inquiry), (server) =>
-    checkServerDisk(inquiry, server, [String(inquiry.finding.facts["path"])]),
+    checkServerDisk(inquiry, server, [readFacts<WatermarkFacts>(inquiry.finding.facts).path ?? ""]),
   );
 
 /** The server sets the block at the flood stage, and lifts it only below the high watermark. */
@@ -47,7 +50,7 @@ export const checkUnindexedWrites: Check<SearchSnapshot> = async ({
   read,
 }) => {
   // The server has a name for every other failure.
-  if (facts["error"] !== "assess/error.unnamed") return {};
+  if (readFacts<FailureFacts>(facts).error !== "assess/error.unnamed") return {};
   const mismatch = createCause("elasticsearch/cause.writes-refused", facts);
   if (master === null) return { causes: [mismatch] };
   const probe = createMappedFieldsProbe(buildLogin(master.memberConfig.settings), () => undefined);

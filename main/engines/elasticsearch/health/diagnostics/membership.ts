@@ -1,4 +1,5 @@
 // Finds why a node is not in the cluster, or the cluster has no master.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../../contract/i18n/message";
 import type { Check, Inquiry } from "../../../api/investigation";
 import { parseAddress } from "../../../shared/hadoop/configuration";
@@ -10,6 +11,7 @@ import { checkProcesses } from "../../../shared/investigate/check-process";
 import { getValue } from "../../reading/response";
 import { isInOtherCluster } from "../../recovery/safety";
 import { type SearchNode, type SearchSnapshot, findNode, isDown, isMasterEligible } from "../../snapshot";
+import type { MissingMasterFacts } from "../facts";
 
 export function findTransportAddress({ identity, memberConfig }: SearchNode): { host: string; port: number } | null {
   const address = getValue(identity)?.transportAddress ?? memberConfig.settings.transportAddress;
@@ -93,6 +95,6 @@ export const joinChecks: readonly Check<SearchSnapshot>[] = [
 
 /** With too few voters running, the stopped nodes are the cause, and each has a finding of its own. */
 export const noMasterChecks: readonly Check<SearchSnapshot>[] = joinChecks.map((check) => (inquiry) => {
-  const { needs, running } = inquiry.finding.facts;
+  const { needs, running } = readFacts<MissingMasterFacts>(inquiry.finding.facts);
   return Number(running) < Number(needs) ? Promise.resolve({}) : check(inquiry);
 });

@@ -1,4 +1,6 @@
+import { readFacts, getNamedMember } from "../../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../../contract/i18n/message";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Check } from "../../../api/investigation";
 import { createCause } from "../../../shared/investigate/causes";
 import type { EtcdSnapshot } from "../../snapshot";
@@ -13,8 +15,8 @@ const causesByStatus = new Map<unknown, MessageCode>([
 ]);
 
 export const checkRefusedCalls: Check<EtcdSnapshot> = ({ snapshot, finding: { facts } }) => {
-  const code = causesByStatus.get(facts["error"]);
-  const work = snapshot.members.find(({ member }) => member === facts["member"])?.work;
+  const code = causesByStatus.get(readFacts<FailureFacts>(facts).error);
+  const work = snapshot.members.find(({ member }) => member === getNamedMember(facts))?.work;
   const failing = work?.kind === "value" ? work.value.rows.filter(({ failed = 0 }) => failed > 0) : [];
   if (code === undefined || failing.length === 0) return Promise.resolve({});
   return Promise.resolve({ causes: [createCause(code, { methods: failing.map(({ name }) => name).join(", ") })] });

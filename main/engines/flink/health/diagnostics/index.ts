@@ -1,3 +1,4 @@
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type {
   CheckResult,
   EngineDiagnostics,
@@ -15,6 +16,7 @@ import { isLocalOnlyAddress } from "../../../shared/network/loopback";
 import type { FlinkSnapshot } from "../../model/types";
 import { toLocalPath } from "../../recovery/paths";
 import { getMemberKind, type FlinkMemberConfig, type flinkSettings } from "../../settings";
+import type { StorageFacts } from "../facts";
 import { selectEndpoint, withoutRecords } from "./jobs";
 import { checkExit } from "../../../shared/investigate/check-exit";
 import { findOutputBesideLog, listExitChecks } from "../../../shared/process/exit-checks";
@@ -111,7 +113,7 @@ export function checkJobManagersRun({ snapshot: { jobManagers } }: FlinkInquiry)
 }
 
 export function checkCheckpointDisk(inquiry: FlinkInquiry): Promise<CheckResult> {
-  const paths = [toLocalPath(String(inquiry.finding.facts["directory"])) ?? ""];
+  const paths = [toLocalPath(readFacts<StorageFacts>(inquiry.finding.facts).directory ?? "") ?? ""];
   return checkEach(selectEndpoint(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 

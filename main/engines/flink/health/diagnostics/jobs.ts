@@ -1,4 +1,5 @@
 // Investigates jobs that fail, wait for slots or complete no checkpoint.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../contract/i18n/message";
 import { formatNameList } from "../../../../../contract/logic/verdicts";
 import type { Cause } from "../../../../../contract/model/diagnosis";
@@ -12,6 +13,7 @@ import { listActiveJobsWithMemory, type ActiveJob } from "../../model/jobs";
 import type { FlinkSnapshot } from "../../model/types";
 import { findHighestVertex } from "../../model/ongoing";
 import { findOwnCheckpointDirectory, toLocalPath } from "../../recovery/paths";
+import type { JobFacts, WaitingJobFacts } from "../facts";
 import { classifyException, isCheckpointFailure, parseLastException } from "./exceptions";
 
 type FlinkInquiry = Inquiry<FlinkSnapshot>;
@@ -20,7 +22,7 @@ type FlinkInquiry = Inquiry<FlinkSnapshot>;
 const blockedRatio = 0.5;
 
 function findJob({ snapshot, finding }: FlinkInquiry): ActiveJob | undefined {
-  return listActiveJobsWithMemory(snapshot).find(({ id }) => id === finding.facts["id"]);
+  return listActiveJobsWithMemory(snapshot).find(({ id }) => id === readFacts<JobFacts>(finding.facts).id);
 }
 
 /** Selects the member through which the leading JobManager is read. */
@@ -31,7 +33,7 @@ export function selectEndpoint({ snapshot, servers }: FlinkInquiry): readonly In
 /** The cause says what the exception means and where it was thrown. It is quoted unless the finding shows it itself. */
 export async function checkLastException(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { endpoint } = inquiry.snapshot;
-  const id = String(inquiry.finding.facts["id"]);
+  const id = readFacts<JobFacts>(inquiry.finding.facts).id ?? "";
   if (endpoint === null || !/^[0-9a-f]{32}$/.test(id)) return {};
   const ask = buildGetCall(endpoint.login, `/jobs/${id}/exceptions?maxExceptions=1`);
   const reading = await inquiry.read(endpoint.node, { ask, parse: parseLastException, maxBytes: 4 << 20 });
@@ -40,7 +42,7 @@ export async function checkLastException(inquiry: FlinkInquiry): Promise<CheckRe
   if (isCheckpointFailure(reading.value)) return checkCheckpoints(inquiry);
   const known = classifyException(reading.value);
   const quote = { member: endpoint.member, at: null, text: summarizeStackTrace(reading.value.trace) };
-  const quotes = inquiry.finding.facts["error"] === undefined ? [quote] : [];
+  const quotes = readFacts<JobFacts>(inquiry.finding.facts).error === undefined ? [quote] : [];
   return known === null ? { lastErrors: quotes } : { causes: [createCause(known.code, known.facts, { quotes })] };
 }
 
@@ -65,7 +67,12 @@ export function checkSlots(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { slots, taskManagers, deployment } = inquiry.snapshot;
   const job = findJob(inquiry);
   const needed = job && getDetailValue(job.graph)?.parallelism;
-  if (inquiry.finding.facts["waitsFor"] !== "slots" || slots === null || !needed || slots.free >= needed)
+  if (
+    readFacts<WaitingJobFacts>(inquiry.finding.facts).waitsFor !== "slots" ||
+    slots === null ||
+    !needed ||
+    slots.free >= needed
+  )
     return Promise.resolve({});
   const absent = taskManagers.filter(({ memberState: { kind } }) => ["stopped", "hung", "unregistered"].includes(kind));
   const facts = { needed, total: slots.total, members: formatNameList(absent.map(({ member }) => member)) };
@@ -86,7 +93,7 @@ export async function checkCheckpoints(inquiry: FlinkInquiry): Promise<CheckResu
 /** The JobManager and every TaskManager write to the directory. On YARN their hosts are not members. */
 async function checkCheckpointDirectory(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { snapshot, servers, finding } = inquiry;
-  const id = String(finding.facts["id"]);
+  const id = readFacts<JobFacts>(finding.facts).id ?? "";
   const remembered = snapshot.rememberedJobs.find((job) => job.id === id);
   const own = remembered && findOwnCheckpointDirectory(remembered);
   const directory = toLocalPath(own ?? snapshot.configuration?.checkpointDirectory ?? "");
@@ -115,7 +122,7 @@ function findBackpressure(job: ActiveJob | undefined): Cause | null {
 
 /** A session's JobManager logs for all of its jobs. */
 function checkCheckpointLog(inquiry: FlinkInquiry): Promise<CheckResult> {
-  const id = String(inquiry.finding.facts["id"]);
+  const id = readFacts<JobFacts>(inquiry.finding.facts).id ?? "";
   if (!/^[0-9a-f]{32}$/.test(id)) return Promise.resolve({});
   return withoutRecords(
     checkLogs({

@@ -1,3 +1,4 @@
+import { getNamedMember } from "../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { Check, CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { listLogDirectory, listZooKeeperLinks } from "../../../shared/hadoop/investigations";
@@ -64,13 +65,13 @@ export function checkElectionWait({ snapshot: { masters }, finding, nowMs }: Hba
 }
 
 export function listZooKeeperLinksOfSubject({ snapshot, finding }: HbaseInquiry): readonly Link[] {
-  const daemon = findDaemon(snapshot, String(finding.facts["member"]));
+  const daemon = findDaemon(snapshot, getNamedMember(finding.facts) ?? "");
   return daemon === null ? [] : listZooKeeperLinks(daemon.member, daemon.memberConfig.settings.zooKeepers);
 }
 
 function listMasterLink({ snapshot: { leader }, finding }: HbaseInquiry): readonly Link[] {
   const [host, port] = leader?.addresses[0]?.split(",") ?? [];
-  const from = String(finding.facts["member"]);
+  const from = getNamedMember(finding.facts) ?? "";
   return host === undefined
     ? []
     : [{ from, to: leader?.member, host, port: Number(port), listenSetting: "hbase.master.ipc.address" }];
@@ -122,7 +123,7 @@ function listProcedures({ snapshot: { procedures } }: HbaseInquiry): Promise<Che
 }
 
 export function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<CheckResult> {
-  const server = findDaemon(snapshot, String(finding.facts["member"]));
+  const server = findDaemon(snapshot, getNamedMember(finding.facts) ?? "");
   const [files, limit] = [
     getValue(server?.readings.server)?.maxStoreFiles ?? 0,
     server?.memberConfig.settings.blockingStoreFiles ?? 0,

@@ -1,4 +1,5 @@
 // Investigates DataNodes that do not reach a NameNode, are rejected by it, or have lost a volume.
+import { getNamedMember, readFacts } from "../../../../../contract/i18n/facts";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { parseAddress, type HadoopAddress, type HadoopConfiguration } from "../../../shared/hadoop/configuration";
 import { checkWorkerRoute, type WorkerRoute } from "../../../shared/hadoop/investigations";
@@ -17,6 +18,7 @@ import {
   type HdfsSnapshot,
   type NameNode,
 } from "../../snapshot";
+import type { UnknownDataNodeFacts } from "../facts";
 
 type HdfsInquiry = Inquiry<HdfsSnapshot>;
 
@@ -47,8 +49,8 @@ export async function checkRegistration(inquiry: HdfsInquiry): Promise<CheckResu
 /** Investigates the DataNode that the finding gives as an example. */
 export async function checkReportsToStandby(inquiry: HdfsInquiry): Promise<CheckResult> {
   const { snapshot, servers, finding } = inquiry;
-  const standby = snapshot.nameNodes.find(({ member }) => member === finding.facts["member"]);
-  const example = snapshot.byListedName.get(String(finding.facts["example"]));
+  const standby = snapshot.nameNodes.find(({ member }) => member === getNamedMember(finding.facts));
+  const example = snapshot.byListedName.get(readFacts<UnknownDataNodeFacts>(finding.facts).example ?? "");
   return standby === undefined
     ? {}
     : checkReportsTo(

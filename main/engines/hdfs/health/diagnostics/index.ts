@@ -6,7 +6,13 @@ import {
   listServerPaths,
   listZooKeeperLinks,
 } from "../../../shared/hadoop/investigations";
-import { createCause, selectLeaders, selectSubject, type ServerSelector } from "../../../shared/investigate/causes";
+import {
+  createCause,
+  selectLeaders,
+  selectSubject,
+  type ServerSelector,
+  selectNamedIn,
+} from "../../../shared/investigate/causes";
 import { checkExit } from "../../../shared/investigate/check-exit";
 import { checkLinks, type Link } from "../../../shared/investigate/check-link";
 import { checkLogs } from "../../../shared/investigate/check-logs";
@@ -94,9 +100,9 @@ export const checkControllerLogs = checkLogs<HdfsSnapshot>({
   endedBy: /Successfully transitioned NameNode .{1,200} to active state/,
 });
 
-export function listControllerLinks({ snapshot, finding }: HdfsInquiry): readonly Link[] {
-  const named = String(finding.facts["members"] ?? "").split(", ");
-  const controller = snapshot.controllers.find(({ member }) => named.includes(member));
+export function listControllerLinks(inquiry: HdfsInquiry): readonly Link[] {
+  const named = selectNamedIn("members")(inquiry).map(({ member }) => member);
+  const controller = inquiry.snapshot.controllers.find(({ member }) => named.includes(member));
   return controller ? listZooKeeperLinks(controller.member, controller.memberConfig.settings.zooKeepers) : [];
 }
 

@@ -1,4 +1,6 @@
 // The NameNode counts a refused call by its exception, and logs its path.
+import { readFacts } from "../../../../../contract/i18n/facts";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Check } from "../../../api/investigation";
 import { type LogSign, checkLogs } from "../../../shared/investigate/check-logs";
 import { limitExceptions } from "../../reading/client-calls";
@@ -29,7 +31,7 @@ const signsByException = new Map<string, LogSign>([
 
 /** Only the lines of the most frequent exception count, because a busy NameNode always logs some others. */
 export const checkRefusedCalls: Check<HdfsSnapshot> = (inquiry) => {
-  const exception = String(inquiry.finding.facts["error"]).replaceAll(/\W/g, "");
+  const exception = String(readFacts<FailureFacts>(inquiry.finding.facts).error).replaceAll(/\W/g, "");
   const sign = signsByException.get(exception);
   return checkLogs<HdfsSnapshot>({
     signs: sign === undefined ? [] : [sign],

@@ -1,4 +1,5 @@
 // Finds the consumers that hold a group's stalled partitions.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type { Cause } from "../../../../../contract/model/diagnosis";
 import type { JsonFieldReader } from "../../../../remote/probe/parse/json";
 import type { Probe } from "../../../../remote/probe/probe";
@@ -11,6 +12,7 @@ import { decodeAssignment, listServerSidePartitions } from "../../reading/group-
 import { formatPartitionName, parseKafkaResponse } from "../../reading/parsers";
 import { buildKafkaRequest, type KafkaMemberConfig } from "../../settings";
 import { findServer, type KafkaSnapshot } from "../../snapshot";
+import type { GroupFacts } from "../facts";
 
 export interface Consumer {
   readonly clientId: string;
@@ -19,7 +21,7 @@ export interface Consumer {
 }
 
 export function checkConsumers(inquiry: Inquiry<KafkaSnapshot>): Promise<CheckResult> {
-  const refusal = findCommitRefusal(inquiry.snapshot, String(inquiry.finding.facts["group"]));
+  const refusal = findCommitRefusal(inquiry.snapshot, readFacts<GroupFacts>(inquiry.finding.facts).group ?? "");
   return refusal === null ? explainByConsumers(inquiry, explainStall) : Promise.resolve({ causes: [refusal] });
 }
 
@@ -28,7 +30,7 @@ export async function explainByConsumers(
   { snapshot, finding, read }: Inquiry<KafkaSnapshot>,
   explain: (group: ConsumerGroup, consumers: readonly Consumer[]) => Cause[],
 ): Promise<CheckResult> {
-  const group = snapshot.groups.find(({ name }) => name === finding.facts["group"]);
+  const group = snapshot.groups.find(({ name }) => name === readFacts<GroupFacts>(finding.facts).group);
   const coordinator = group === undefined ? null : findServer(snapshot, group.coordinator);
   if (group === undefined || coordinator === null) return {};
 

@@ -1,4 +1,5 @@
 // Finds the topic that fills a broker's disk, and the command that shortens it.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type { Cause, RepairCommand } from "../../../../../contract/model/diagnosis";
 import { formatHostAndPort } from "../../../../remote/probe/parse/connection-outcomes";
 import type { Probe } from "../../../../remote/probe/probe";
@@ -14,6 +15,7 @@ import { offsetsTopic } from "../common";
 import { parseKafkaResponse, throwOnErrorCode } from "../../reading/parsers";
 import { buildKafkaRequest, getLogDirectoryPaths, type KafkaMemberConfig } from "../../settings";
 import { findBrokerForAdminRequests, findServer, type KafkaServer, type KafkaSnapshot } from "../../snapshot";
+import type { FullDirectoryFacts } from "../facts";
 
 const mebibyte = 1 << 20;
 const topicResourceType = 2;
@@ -42,7 +44,10 @@ export function listKafkaFiles(memberConfig: KafkaMemberConfig): ServerFiles {
 /** The sizes that a broker reports leave out other files, so the file system is measured. */
 export async function checkLogDirectory(inquiry: Inquiry<KafkaSnapshot>): Promise<CheckResult> {
   const [server] = selectSubject(inquiry);
-  const paths = server === undefined ? [] : listHostPaths(server, [String(inquiry.finding.facts["path"])]);
+  const paths =
+    server === undefined
+      ? []
+      : listHostPaths(server, [readFacts<FullDirectoryFacts>(inquiry.finding.facts).path ?? ""]);
   if (server === undefined || paths.length === 0) return {};
   const states = await inquiry.read(server.node, createPathStateProbe(server, paths));
   if (states.kind !== "value") return { unread: [states.reason] };

@@ -1,4 +1,6 @@
 // Finds why a broker's requests fail or are slow.
+import { readFacts, getNamedMember } from "../../../../../contract/i18n/facts";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Check } from "../../../api/investigation";
 import { createCause } from "../../../shared/investigate/causes";
 import { checkLogs } from "../../../shared/investigate/check-logs";
@@ -17,7 +19,7 @@ const unloggedErrors = new Map([
 
 export const failingRequestChecks: readonly Check<KafkaSnapshot>[] = [
   ({ finding }) => {
-    const codes = [...unloggedErrors].filter(([error]) => error === finding.facts["error"]);
+    const codes = [...unloggedErrors].filter(([error]) => error === readFacts<FailureFacts>(finding.facts).error);
     return Promise.resolve({ causes: codes.map(([, code]) => createCause(code, {})) });
   },
   checkLogs({
@@ -38,7 +40,7 @@ export const failingRequestChecks: readonly Check<KafkaSnapshot>[] = [
 ];
 
 export const checkFollowerWait: Check<KafkaSnapshot> = ({ snapshot, finding }) => {
-  const broker = findServer(snapshot, String(finding.facts["member"]));
+  const broker = findServer(snapshot, getNamedMember(finding.facts) ?? "");
   if (broker === null) return Promise.resolve({});
   const share = compareReadings(broker.previous?.traffic, broker.traffic, computeFollowerShare);
   if (share.kind !== "value" || share.value < minFollowerShare) return Promise.resolve({});

@@ -1,4 +1,5 @@
 // Both requests are calls of a procedure, which a proxy that splits reads from writes sends to the primary.
+import { readFacts, type ErrorFacts } from "../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../../remote/probe/parse/mysql-quote";
 import { parseSqlRows, type SqlRow } from "../../../../remote/probe/parse/rows";
@@ -38,7 +39,7 @@ const guardError = "1644";
 
 function translateError(error: unknown, address: string): unknown {
   if (!(error instanceof ServiceProtocolError)) return error;
-  const { code, problem = "" } = error.facts;
+  const { code, problem = "" } = readFacts<ErrorFacts>(error.facts);
   if (code === guardError) return new RequestRefusedError(createMessage("access/canary.read-only", { address }));
   if (sharedLoginErrors.includes(code))
     return new RequestRefusedError(createMessage("access/canary.refused", { address, problem }));

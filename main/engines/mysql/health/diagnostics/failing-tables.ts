@@ -1,4 +1,6 @@
 // The tables and clients whose statements fail, as the error log names them.
+import { readFacts } from "../../../../../contract/i18n/facts";
+import type { LogErrorFacts } from "../../../../../contract/model/finding-facts";
 import { quoteMysqlString } from "../../../../remote/probe/parse/mysql-quote";
 import type { CheckResult, Inquiry } from "../../../api/investigation";
 import { createCause, selectSubject } from "../../../shared/investigate/causes";
@@ -31,7 +33,11 @@ export const fullTablePattern = /The table '([^']{1,300})' is full/;
 /** A full disk gives the same error, so the table must be one that is kept in memory. The line omits its database. */
 export async function checkFullTable(inquiry: Inquiry<MysqlSnapshot>): Promise<CheckResult> {
   const [subject, server] = [selectSubject(inquiry)[0], findSubject(inquiry)];
-  if (subject === undefined || server === null || inquiry.finding.facts["pattern"] !== "mysql/log.table-full")
+  if (
+    subject === undefined ||
+    server === null ||
+    readFacts<LogErrorFacts>(inquiry.finding.facts).pattern !== "mysql/log.table-full"
+  )
     return {};
   const { lines } = await inquiry.readLog(subject);
   const name = lines.flatMap(({ text }) => fullTablePattern.exec(text)?.[1] ?? []).at(-1);

@@ -1,9 +1,11 @@
+import { getNamedMember, readFacts } from "../../../../../contract/i18n/facts";
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import type { RecoveryAction, Step } from "../../../api/recovery";
 import { warnOfFailedCheck } from "../../../shared/safety/failed-check";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "../snapshot";
 import { isMajorVersionBelow } from "../reading/versions";
+import type { SlotStepFacts } from "./facts";
 
 /** Makes every plan that creates a replication slot say so if nothing limits the WAL that the slot retains. */
 export function warnOfUnlimitedSlots(
@@ -23,8 +25,8 @@ function listSlotWarnings(server: PostgresServerSnapshot, steps: readonly Step[]
   const { member, parameters } = server;
   const slots = steps
     .map(({ title }) => title)
-    .filter(({ code, facts }) => code === "postgresql/step.createSlot" && facts["member"] === member)
-    .map(({ facts }) => String(facts["slot"]));
+    .filter(({ code, facts }) => code === "postgresql/step.createSlot" && getNamedMember(facts) === member)
+    .map(({ facts }) => readFacts<SlotStepFacts>(facts).slot ?? "");
   if (slots.length === 0) return [];
   if (parameters.kind !== "value") return warnOfFailedCheck("safety/check.slot-limit", member, parameters);
   const hasSetting = !isMajorVersionBelow(server, 13);

@@ -14,6 +14,7 @@ import { findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSn
 import { buildCommandAsPostgresUser } from "../reading/tools";
 import { conditions } from "./conditions";
 import { findSlot, getConfiguredSlot } from "../model/server-lookup";
+import type { SlotStepFacts } from "./facts";
 import { buildPgCtlCommand, buildPostgresStartCommand, buildPostgresStopCommand } from "./pg-ctl";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { buildWrongRoleStop } from "../../../shared/start/next-start/wrong-role";
@@ -213,7 +214,7 @@ export function planStandbySlotCreation(
 function buildCreateSlotStep(primary: PostgresServerSnapshot, slot: string): Step {
   const { member, node } = primary;
   return {
-    title: createMessage("postgresql/step.createSlot", { member, slot }),
+    title: createMessage("postgresql/step.createSlot", { member, slot } satisfies SlotStepFacts),
     node,
     effect: buildSqlCall(primary, `SELECT pg_create_physical_replication_slot(${quoteSqlLiteral(slot)}, true)`),
     changes: true,

@@ -1,9 +1,11 @@
+import { readFacts } from "../../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../../api/recovery";
 import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredStandbyCount } from "../model/commits";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
+import type { StandbyShortageFacts } from "./facts";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 import { type PartialRecoveryPlan, stateLostProtection } from "../../../api/plan-parts";
 
@@ -52,7 +54,7 @@ export function planSyncReplicationCheck(
           createWarning("postgresql/warning.commits-will-wait", ["clients-refused now"], {
             member,
             wanted: configured,
-          }),
+          } satisfies StandbyShortageFacts),
         ],
         goal: [],
       };
@@ -99,7 +101,7 @@ export function listAsyncReplicationWarnings(
           member: target.member,
           wanted: configured,
           setting: "synchronous_standby_names",
-        }),
+        } satisfies StandbyShortageFacts),
       ];
 }
 
@@ -114,7 +116,7 @@ export function planDisableSyncReplication(
   const shortage = findSyncStandbyShortage(target, names);
   if (shortage === null) return {};
   const { member, node } = target;
-  const configured = String(shortage.facts["wanted"]);
+  const configured = readFacts<StandbyShortageFacts>(shortage.facts).wanted ?? "";
   const buildSetting = (value: string): string =>
     `ALTER SYSTEM SET synchronous_standby_names = ${quoteSqlLiteral(value)}`;
   const restore = `${buildSetting(configured)}; SELECT pg_reload_conf();`;

@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../../contract/i18n/facts";
 import type { Evidence } from "../../../../../contract/model/metric";
 import type { Reading } from "../../../../remote/probe/probe";
 import { isLockTableFull } from "../../../../remote/probe/wire-error";
@@ -56,7 +57,7 @@ export type PartialDetection = Omit<DetectedProblem, "subject" | "evidence" | "f
  */
 export function isOutOfConnections(work: Reading<unknown>): boolean {
   if (work.kind === "value" || work.reason.code !== "wire/too-many-clients") return false;
-  return /sorry, too many clients|remaining connection slots/.test(String(work.reason.facts["problem"]));
+  return /sorry, too many clients|remaining connection slots/.test(getProblemText(work.reason.facts));
 }
 
 /** Returns true if the server cannot be queried for a reason that has a finding of its own. */

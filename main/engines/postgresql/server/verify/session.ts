@@ -1,3 +1,4 @@
+import { readFacts, type ErrorFacts } from "../../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { parseSqlRows, type SqlRow } from "../../../../remote/probe/parse/rows";
 import { ParseError, type PostgresLogin } from "../../../../remote/probe/probe";
@@ -77,7 +78,7 @@ export function createDatabaseQueries(io: DataIo, servers: readonly ComparedServ
     } catch (error) {
       prepared.clear();
       const reason = getFailureReason(error);
-      const { code = "" } = reason.facts;
+      const { code = "" } = readFacts<ErrorFacts>(reason.facts);
       // The server's text can quote the damaged entry.
       throw damageCodes.includes(code)
         ? new CopyError("damaged", member, createMessage("verify/postgresql.damaged", { code }))

@@ -1,9 +1,11 @@
 // The logins and commands that a server's ACL has refused. Only an investigation reads them.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../contract/i18n/message";
 import { rankBy, sumBy } from "../../../../../contract/logic/activity";
 import { minFailuresPerMinute } from "../../../../../contract/logic/failure-rate";
 import { groupBy } from "../../../../../contract/logic/lists";
 import { divideTotal } from "../../../../../contract/logic/parts";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Breakdown } from "../../../../../contract/model/parts";
 import { parseRedisReply, parseRedisReplyOrThrow } from "../../../../remote/probe/parse/redis-reply";
 import { ParseError, type Probe } from "../../../../remote/probe/probe";
@@ -85,7 +87,7 @@ export async function checkDeniedCommands(
   { finding, read }: Inquiry<unknown>,
   server: RedisServer,
 ): Promise<CheckResult> {
-  if (finding.facts["error"] !== "NOPERM") return {};
+  if (readFacts<FailureFacts>(finding.facts).error !== "NOPERM") return {};
   const { member, node } = server;
   const refusals = await read(node, createAclLogProbe(server));
   if (refusals.kind !== "value") return { unread: [refusals.reason] };

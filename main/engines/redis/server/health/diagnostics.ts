@@ -1,5 +1,7 @@
 // The checks for the findings of any Redis server.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../../contract/i18n/message";
+import type { FailureFacts } from "../../../../../contract/model/finding-facts";
 import type { Check, CheckResult, Inquiry, ServerFiles } from "../../../api/investigation";
 import {
   checkEach,
@@ -200,7 +202,7 @@ export function checkRefusedCommands<S>({ engine, listServers }: RedisTopology<S
     const [subject] = selectSubject(inquiry);
     const server = listServers(inquiry.snapshot).find(({ member }) => member === subject?.member);
     if (server === undefined) return {};
-    const cause = causesByError.get(inquiry.finding.facts["error"]);
+    const cause = causesByError.get(readFacts<FailureFacts>(inquiry.finding.facts).error);
     if (cause === undefined) return checkDeniedCommands(engine, inquiry, server);
     return { causes: [createCause(`${engine}/cause.${cause}`, { member: server.member })] };
   };

@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../../contract/i18n/facts";
 import type { EvidenceId } from "../../../../../contract/model/metric";
 import type { Reachability } from "../../../../../contract/model/health";
 import { createMessage } from "../../../../../contract/i18n/message";
@@ -260,7 +261,7 @@ export function getServerInfo(server: RedisServer): RedisInfo | null {
 
 /** Returns the error with which a server that a script blocks answers every command. */
 export function findBusyReply({ memberState }: RedisServer): string | null {
-  const problem = memberState.kind === "refusing" ? String(memberState.reason.facts.problem) : "";
+  const problem = memberState.kind === "refusing" ? getProblemText(memberState.reason.facts) : "";
   return problem.startsWith("BUSY") ? problem : null;
 }
 

@@ -1,3 +1,4 @@
+import { getProblemText } from "../../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { DataIo, DataPlan, DataUnit } from "../../../shared/verify/api";
 import { createSkippedUnit, getFailureReason, readCopies } from "../../../shared/verify/units";
@@ -83,7 +84,7 @@ export async function listMissingRedisGrants(shards: readonly ShardMembers[], io
         const reason = getFailureReason(error);
         if (
           reason.code !== "wire/permission-denied" &&
-          !/ACL|NOPERM|permission|can't (run|access)/.test(String(reason.facts["problem"]))
+          !/ACL|NOPERM|permission|can't (run|access)/.test(getProblemText(reason.facts))
         )
           throw error;
         const rules = `${shard.version >= 7 ? "%R~* +eval_ro" : "~* +eval"} +@read +@transaction +select +readonly +client|id${shard.version >= 7.2 ? " +client|no-touch" : ""}`;

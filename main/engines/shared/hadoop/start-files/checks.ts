@@ -1,4 +1,6 @@
+import { readFacts } from "../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../contract/i18n/message";
+import type { FileFacts } from "../../../../../contract/model/message-facts";
 import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
@@ -89,7 +91,7 @@ function detectFaults<D extends Daemon>(
   const byFile = new Map<string, DetectedProblem>();
   for (const daemon of daemons)
     for (const { message, start } of listFaults(daemon)) {
-      const file = String(message.facts["file"]);
+      const file = readFacts<FileFacts>(message.facts).file ?? "";
       if (byFile.has(`${daemon.node} ${file}`)) continue;
       byFile.set(`${daemon.node} ${file}`, {
         subject: { kind: "object", object: file, member: daemon.member },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import type { FileFacts } from "../../../../../contract/model/message-facts";
 import type { FileContent, NamedFile, StartFiles } from "./probes";
 
 export interface FileFault {
@@ -16,7 +17,7 @@ export function listCommonFileFaults(member: string, files: StartFiles | null): 
   const { engine } = files.spec;
   const listMalformed = ({ syntaxFaults }: FileContent, source: FileFault["source"]): readonly FileFault[] =>
     syntaxFaults.map((fault) => ({
-      message: createMessage(`${engine}/file.malformed`, { member, ...fault }),
+      message: createMessage(`${engine}/file.malformed`, { member, ...fault } satisfies FileFacts),
       start: source === "library" ? "may-fail" : "fails",
       source,
     }));
@@ -24,8 +25,20 @@ export function listCommonFileFaults(member: string, files: StartFiles | null): 
     if (state !== "absent" || !["keytab", "include", "exclude"].includes(source)) return [];
     // A NameNode or ResourceManager logs a missing host list at start, and then applies neither list.
     return source === "keytab"
-      ? [{ message: createMessage(`${engine}/file.missing`, { member, file }), start: "fails", source }]
-      : [{ message: createMessage(`${engine}/file.list-missing`, { member, file }), start: "impaired", source }];
+      ? [
+          {
+            message: createMessage(`${engine}/file.missing`, { member, file } satisfies FileFacts),
+            start: "fails",
+            source,
+          },
+        ]
+      : [
+          {
+            message: createMessage(`${engine}/file.list-missing`, { member, file } satisfies FileFacts),
+            start: "impaired",
+            source,
+          },
+        ];
   });
   return [
     ...listMalformed(files.site, "site"),

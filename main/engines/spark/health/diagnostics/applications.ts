@@ -1,6 +1,8 @@
 // Investigates applications through the logs of their executors and drivers, which lie in the workers' work directories.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import type { MessageCode } from "../../../../../contract/i18n/message";
 import type { Cause } from "../../../../../contract/model/diagnosis";
+import type { WordingFacts } from "../../../../../contract/model/finding-facts";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { splitCommaList } from "../../../shared/hadoop/configuration";
 import { createCause, hasCause, mergeResults } from "../../../shared/investigate/causes";
@@ -10,6 +12,7 @@ import { checkPaths } from "../../../shared/investigate/check-paths";
 import { reduceJobError } from "../../../shared/logs/stack-trace";
 import type { Application } from "../../model/application-state";
 import { findMember, type SparkSnapshot } from "../../snapshot";
+import type { LostExecutorFacts, ApplicationFacts } from "../facts";
 
 type SparkInquiry = Inquiry<SparkSnapshot>;
 type Launch = NonNullable<NonNullable<Application["report"]>["page"]>["launches"][0];
@@ -112,10 +115,10 @@ export function checkLostExecutor(inquiry: SparkInquiry): Promise<CheckResult> {
 
 /** The driver's reason has the exit code, which shows which memory ran out. */
 export function checkExecutorMemory({ finding: { facts } }: SparkInquiry): Promise<CheckResult> {
-  const reason = String(facts["said"]);
-  const quotes = [{ member: String(facts["host"]), at: null, text: reduceJobError(reason) }];
+  const { host = "", said: reason = "" } = readFacts<LostExecutorFacts>(facts);
+  const quotes = [{ member: host, at: null, text: reduceJobError(reason) }];
   return Promise.resolve({
-    causes: [createCause(classifyMemoryExit(reason), { node: String(facts["host"]) }, { quotes })],
+    causes: [createCause(classifyMemoryExit(reason), { node: host }, { quotes })],
   });
 }
 
@@ -126,14 +129,21 @@ function classifyMemoryExit(reason: string): MessageCode {
 
 /** Gives the reason that the rule has found as the cause, with the finding's own remedy. */
 export function stateDetail({ finding: { facts } }: SparkInquiry): Promise<CheckResult> {
-  const cause: Cause = { message: { code: String(facts["detail"]), facts }, repair: null, quotes: [], commands: [] };
+  const cause: Cause = {
+    message: { code: readFacts<WordingFacts>(facts).detail ?? "", facts },
+    repair: null,
+    quotes: [],
+    commands: [],
+  };
   return Promise.resolve({ causes: [cause] });
 }
 
 /** Quotes what the driver reports. */
 export function quoteDriver({ finding: { facts } }: SparkInquiry): Promise<CheckResult> {
-  const text = reduceJobError(String(facts["said"] ?? ""));
-  return Promise.resolve({ lastErrors: text === "" ? [] : [{ member: String(facts["application"]), at: null, text }] });
+  const text = reduceJobError(readFacts<LostExecutorFacts>(facts).said ?? "");
+  return Promise.resolve({
+    lastErrors: text === "" ? [] : [{ member: readFacts<ApplicationFacts>(facts).application ?? "", at: null, text }],
+  });
 }
 
 /** Looks for the last error of an executor that still runs. */

@@ -1,3 +1,4 @@
+import { getNamedMember, readFacts } from "../../../../../contract/i18n/facts";
 import type { CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { parseAddress } from "../../../shared/hadoop/configuration";
 import { listZooKeeperLinks } from "../../../shared/hadoop/investigations";
@@ -13,6 +14,7 @@ import type { sparkSettings } from "../../settings";
 import { findMasterAt, findMember, listUnknownMasters, type SparkMember, type SparkSnapshot } from "../../snapshot";
 import { checkExit } from "../../../shared/investigate/check-exit";
 import { listExitChecks } from "../../../shared/process/exit-checks";
+import type { DirectoryFacts } from "../facts";
 import { explainSparkContent, listSparkFiles } from "./files";
 
 type SparkInquiry = Inquiry<SparkSnapshot>;
@@ -20,7 +22,7 @@ type SparkInquiry = Inquiry<SparkSnapshot>;
 /** Lists the finding's worker, or all workers if it is about the master. */
 function listWorkers({ snapshot, finding }: SparkInquiry): readonly SparkMember[] {
   const workers = snapshot.daemons.filter(({ kind }) => kind === "worker");
-  const own = workers.filter(({ member }) => member === finding.facts["member"]);
+  const own = workers.filter(({ member }) => member === getNamedMember(finding.facts));
   return own.length > 0 ? own : workers;
 }
 
@@ -90,7 +92,7 @@ export const workerChecks = [
 ];
 
 export function listStoreLinks({ snapshot, finding }: SparkInquiry): readonly Link[] {
-  const master = findMember(snapshot, String(finding.facts["member"]));
+  const master = findMember(snapshot, getNamedMember(finding.facts) ?? "");
   return master === null ? [] : listZooKeeperLinks(master.member, master.store?.zooKeepers ?? "");
 }
 
@@ -113,7 +115,7 @@ export function checkWorkersRun(inquiry: SparkInquiry): Promise<CheckResult> {
 }
 
 export function checkFillingDirectory(inquiry: SparkInquiry): Promise<CheckResult> {
-  const paths = [String(inquiry.finding.facts["directory"])];
+  const paths = [readFacts<DirectoryFacts>(inquiry.finding.facts).directory ?? ""];
   return checkEach(selectSubject(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 

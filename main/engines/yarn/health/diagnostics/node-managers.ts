@@ -1,4 +1,5 @@
 // Investigates NodeManagers that do not reach the ResourceManager, or report that they are unhealthy.
+import { readFacts } from "../../../../../contract/i18n/facts";
 import { withoutRepair } from "../../../../../contract/logic/diagnoses";
 import type { CheckResult, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { parseAddress } from "../../../shared/hadoop/configuration";
@@ -11,6 +12,7 @@ import { checkPaths } from "../../../shared/investigate/check-paths";
 import { checkServerDisk } from "../../../shared/investigate/check-server-disk";
 import { isLocalOnlyAddress } from "../../../shared/network/loopback";
 import { findActiveResourceManager, findDaemon, type ResourceManager, type YarnSnapshot } from "../../snapshot";
+import type { NodeManagerFacts, HealthReportFacts } from "../facts";
 
 type YarnInquiry = Inquiry<YarnSnapshot>;
 
@@ -89,7 +91,9 @@ export function listBadDirectories(report: string): readonly string[] {
 }
 
 export async function checkHealthReport(inquiry: YarnInquiry): Promise<CheckResult> {
-  const [member, report] = [String(inquiry.finding.facts["name"]), String(inquiry.finding.facts["said"] ?? "")];
+  const { name: member = "", said: report = "" } = readFacts<NodeManagerFacts & HealthReportFacts>(
+    inquiry.finding.facts,
+  );
   const paths = listBadDirectories(report);
   const rest = { quotes: [{ member, at: null, text: report }], recoveries: [] };
   const servers = inquiry.servers.filter((one) => one.member === member);

@@ -1,4 +1,5 @@
 // Finds in a server's files why it cannot start, or why they fill its disk.
+import { readSubject } from "../../../../../contract/i18n/facts";
 import type { Cause } from "../../../../../contract/model/diagnosis";
 import { quoteShellArgs } from "../../../../remote/ssh/quote";
 import type {
@@ -55,7 +56,7 @@ export async function checkDataFiles(
         { recoveries },
       );
     // Deleting the empty file loses nothing, so no recovery is suggested in its place.
-    const commands = [{ node, text: quoteShellArgs(["rm", String(fault.facts["path"])]) }];
+    const commands = [{ node, text: quoteShellArgs(["rm", String(readSubject(fault.facts).path)]) }];
     return createCause("zookeeper/cause.empty-log", fault.facts, { commands, recoveries: [] });
   });
   return { causes };

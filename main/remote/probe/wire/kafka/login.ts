@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { OfferedLoginFacts } from "../../../../../contract/model/message-facts";
 import { ServiceProtocolError } from "../../wire-error";
 import type { ServiceErrorContext } from "../stream-guard";
 import type { KafkaSession } from "./session";
@@ -56,7 +57,11 @@ export async function openAuthenticatedSession(
   const offered = known?.join(", ") ?? "none";
   throw (
     refusal ??
-    new ServiceProtocolError("login-refused", { ...about, offered, problem: `the server accepts only ${offered}` })
+    new ServiceProtocolError("login-refused", {
+      ...about,
+      offered,
+      problem: `the server accepts only ${offered}`,
+    } satisfies OfferedLoginFacts)
   );
 }
 

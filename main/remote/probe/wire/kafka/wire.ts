@@ -1,3 +1,5 @@
+import { readFacts } from "../../../../../contract/i18n/facts";
+import type { OfferedLoginFacts } from "../../../../../contract/model/message-facts";
 import type { HostSshClient } from "../../../ssh/access";
 import type { KafkaCall, KafkaLogin } from "../../probe";
 import { ServiceProtocolError } from "../../wire-error";
@@ -161,7 +163,11 @@ async function connectAndLogIn(
   } catch (error) {
     // Mark the password as wrong only if the broker checked it. An error with an `offered` field means that the broker
     // offered no usable SASL mechanism, so the password was never tried.
-    if (error instanceof ServiceProtocolError && error.kind === "login-refused" && !("offered" in error.facts))
+    if (
+      error instanceof ServiceProtocolError &&
+      error.kind === "login-refused" &&
+      readFacts<OfferedLoginFacts>(error.facts).offered === undefined
+    )
       isRight = false;
     throw error;
   } finally {

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../../../contract/i18n/message";
+import type { PausedManagerFacts } from "../../../../../../contract/model/message-facts";
 import type { Probe } from "../../../../../remote/probe/probe";
 import type { Command } from "../../../../../remote/ssh/access";
 import { quoteShellArgs } from "../../../../../remote/ssh/quote";
@@ -49,7 +50,11 @@ export function describePaused(cluster: RepmgrCluster, { member, memberConfig }:
   const { account, binDirectory } = memberConfig.settings;
   const configFile = findRepmgrNode(cluster, member)?.record.configFile ?? "";
   const argv = ["sudo", "-u", account, `${binDirectory}/repmgr`, "-f", configFile, "service", "unpause"];
-  return conditions.managerPaused({ member, manager: "repmgrd", command: quoteShellArgs(argv) });
+  return conditions.managerPaused({
+    member,
+    manager: "repmgrd",
+    command: quoteShellArgs(argv),
+  } satisfies PausedManagerFacts);
 }
 
 function buildResume(cluster: RepmgrCluster, server: PostgresServerSnapshot): CommandWithConditions {

@@ -1,3 +1,4 @@
+import { readSubject } from "../../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../../contract/i18n/message";
 import type { Shortfall, TakeoverGroup } from "../../../../api/safety";
 import { type ServerSetup, compareSuccessor } from "../../../server/model/successor";
@@ -40,7 +41,10 @@ export function describeTakeoverGroup(snapshot: PostgresClusterSnapshot): Takeov
     const differences = [
       ...compareSuccessor("postgresql", leader?.setup, server.setup, followers),
       ...toShortfalls("differs", ...(leader === null ? [] : listAsyncReplicationWarnings(leader, server))),
-    ].filter(({ message }) => !own.some((one) => one.message.facts["setting"] === message.facts["setting"]));
+    ].filter(
+      ({ message }) =>
+        !own.some((one) => readSubject(one.message.facts).setting === readSubject(message.facts).setting),
+    );
     const deficitBytes = primary === null ? 0 : (findApparentDeficitBytes(snapshot, server) ?? 0);
     const penalties = [-(findTimeline(server) ?? 0), -(getReceivedWalPosition(server) ?? 0) - deficitBytes];
     return { member: server.member, shortfalls: [...own, ...differences], penalties };

@@ -1,4 +1,6 @@
 // The checks that several findings of a PostgreSQL server share.
+import { readFacts } from "../../../../../../contract/i18n/facts";
+import type { BackupStateFacts } from "../../../../../../contract/model/finding-facts";
 import type { Check, Inquiry, InvestigatedServer } from "../../../../api/investigation";
 import { selectLeaders, selectSubject } from "../../../../shared/investigate/causes";
 import { checkBackupJob } from "../../../../shared/investigate/check-backup";
@@ -22,7 +24,7 @@ export function listSlowLinkChecks<S>(topology: PostgresTopology<S>): readonly C
 /** A backup that has timed out waiting for its WAL reports only that. The archiver knows why. */
 export function listBackupChecks<S>(topology: PostgresTopology<S>): readonly Check<S>[] {
   const checkAwaitedWal: Check<S> = (inquiry) =>
-    /not archived before|archive_command/.test(String(inquiry.finding.facts["error"]))
+    /not archived before|archive_command/.test(readFacts<BackupStateFacts>(inquiry.finding.facts).error ?? "")
       ? checkArchiver(topology, selectLeaders)(inquiry)
       : Promise.resolve({});
   return [checkAwaitedWal, checkBackupJob];

@@ -1,6 +1,8 @@
 // The errors of clients whose log entry states or points to their cause.
+import { readFacts } from "../../../../../../contract/i18n/facts";
 import { createMessage, type MessageCode } from "../../../../../../contract/i18n/message";
 import type { LoginRefusal } from "../../../../../../contract/model/client-access";
+import type { LogErrorFacts } from "../../../../../../contract/model/finding-facts";
 import type { FindingTable } from "../../../../api/findings";
 import type { Check } from "../../../../api/investigation";
 import { checkClientErrors } from "../../../../shared/investigate/check-client-errors";
@@ -66,7 +68,8 @@ export function declareClientErrorChecks<S>(topology: PostgresTopology<S>): Find
   // After the error's last line, those who hold the connections are its victims.
   const checkRefusals: Check<S> = (inquiry) => {
     const { facts, felt } = inquiry.finding;
-    const isRefusing = facts["pattern"] === `${topology.engine}/log.too-many-clients` && felt?.untilMs == null;
+    const isRefusing =
+      readFacts<LogErrorFacts>(facts).pattern === `${topology.engine}/log.too-many-clients` && felt?.untilMs == null;
     return isRefusing ? checkHolders(inquiry) : Promise.resolve({});
   };
   return {

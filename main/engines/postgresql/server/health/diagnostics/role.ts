@@ -1,4 +1,5 @@
 // Asks the upstream server what is wrong with a standby's role. Its refusal hides an expired or missing role on purpose.
+import { readFacts, type ErrorFacts } from "../../../../../../contract/i18n/facts";
 import type { Cause } from "../../../../../../contract/model/diagnosis";
 import { parseSqlRows } from "../../../../../remote/probe/parse/rows";
 import type { Inquiry, InvestigatedServer } from "../../../../api/investigation";
@@ -22,7 +23,9 @@ export function explainRole<S>(topology: PostgresTopology<S>): Refiner<S> {
     const { snapshot, read } = inquiry;
     const upstream = findInvestigated(inquiry, findDetails(snapshot, server.member)?.upstream?.member);
     const login = upstream && findDetails(snapshot, upstream.member)?.login;
-    const user = String(message.facts["user"] ?? (await readConfiguredUser(topology, inquiry, server)));
+    const user = String(
+      readFacts<ErrorFacts>(message.facts).user ?? (await readConfiguredUser(topology, inquiry, server)),
+    );
     if (upstream === undefined || login === undefined || user === "") return {};
     const roles = await read(upstream.node, createSqlProbeFactory(login)(buildRoleSql(user), parseRoles));
     if (roles.kind !== "value") return {};

@@ -1,5 +1,7 @@
 // Names the sessions behind a finding.
+import { readFacts } from "../../../../../../contract/i18n/facts";
 import { createMessage } from "../../../../../../contract/i18n/message";
+import type { ConnectionHolderFacts } from "../../../../../../contract/model/message-facts";
 import { parseSqlRows } from "../../../../../remote/probe/parse/rows";
 import { loadScript } from "../../../../../remote/ssh/script";
 import type { Check } from "../../../../api/investigation";
@@ -27,7 +29,7 @@ export function checkConnectionHolders<S>({ engine, findDetails }: PostgresTopol
       const total = counts.reduce((sum, { count }) => sum + count, 0);
       const byHost = await checkClientHosts(inquiry, server, details.port);
       // A connection that never logs in takes a slot too, but its process has no title.
-      const openCount = Number(byHost.causes?.[0]?.message.facts["total"] ?? 0);
+      const openCount = readFacts<ConnectionHolderFacts>(byHost.causes?.[0]?.message.facts).total ?? 0;
       if (total === 0 || openCount > 2 * total) return byHost;
       return blameConnectionHolder(server.member, counts, ({ name: account, count }) =>
         createCause(`${engine}/cause.clients`, { member: server.member, account, count, total }),

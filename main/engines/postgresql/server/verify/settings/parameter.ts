@@ -1,4 +1,5 @@
 // Reads one parameter with all its sources, and checks a value for it as the server would.
+import { getProblemText } from "../../../../../../contract/i18n/facts";
 import { createMessage, type Message } from "../../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../../contract/model/warning";
 import { parseSqlRows, type SqlRow } from "../../../../../remote/probe/parse/rows";
@@ -163,6 +164,6 @@ function tryText({ node, login }: ParameterServer, name: string, value: string, 
   } catch (error) {
     if (!(error instanceof ValueUnavailableError)) throw error;
     const { code, facts } = error.sentence;
-    return code === "wire/statement-failed" ? describeRejection(name, value, String(facts["problem"])) : error.sentence;
+    return code === "wire/statement-failed" ? describeRejection(name, value, getProblemText(facts)) : error.sentence;
   }
 }

@@ -1,4 +1,5 @@
 // Who can connect to a running server, and which commands they can run.
+import { getProblemText } from "../../../../../../contract/i18n/facts";
 import { type Message, createMessage } from "../../../../../../contract/i18n/message";
 import { compareVersionToBound } from "../../../../shared/versions";
 import { isLoopback } from "../../../../shared/network/loopback";
@@ -32,7 +33,7 @@ export function findAclUser(server: RedisServer, name: string): AclUser | undefi
 /** Returns true if `rename-command` has removed this name, or null if that is unknown. */
 export function isCommandMissing({ setup: { missingCommands }, saving }: RedisServer, name: string): boolean | null {
   if (missingCommands?.kind === "value") return missingCommands.value.includes(name);
-  const isUnknownCommand = saving?.kind === "not-there" && /unknown command/i.test(String(saving.reason.facts.problem));
+  const isUnknownCommand = saving?.kind === "not-there" && /unknown command/i.test(getProblemText(saving.reason.facts));
   return name === "CONFIG" && isUnknownCommand ? true : null;
 }
 
