@@ -29,5 +29,5 @@ it("rules run in the order of their declarations, which a changed field does not
     "assess/RequestsSlow": { checks: [] },
   };
   const { health } = open(appendFindings(own, { "fake/Earlier": lost, "fake/Shared": lost }));
-  expect(health.map(({ code }) => code)).toEqual(["fake/Second", "fake/Added", "fake/Earlier", "fake/Shared"]);
+  expect(health.rules.map(({ code }) => code)).toEqual(["fake/Second", "fake/Added", "fake/Earlier", "fake/Shared"]);
 });
