@@ -13,7 +13,7 @@ import { SshError } from "../../remote/ssh/ssh-error";
 import { findDataDirectory } from "../../base/store/data-directory";
 import { readControlInfo } from "../../base/ipc/control-client";
 import { controlSocketInfoFile, controlSocketInfoSchema, parseJson } from "../../base/ipc/control-protocol";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { attachSocketName, defaultAttachDirectory, getTicketPath } from "./tickets";
 
 export interface ServerAddress {

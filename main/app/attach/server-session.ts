@@ -11,7 +11,7 @@ import {
   createFailure,
   helloSchema,
 } from "../../base/ipc/control-protocol";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getUserFacingMessage } from "../../base/ipc/user-facing-error";
 import type { BackendApi, CoreDeps, CoreListener } from "../../base/ipc/port";
 import type { ServerStream } from "./open-stream";

@@ -7,7 +7,7 @@ import { formatConfigFile, parseConfigFile, type ConfigFile, type LineProblem } 
 import { decodeText, EncodingError } from "../../base/files/decode-text";
 import { readRegularFile } from "../../base/files/regular-file";
 import { maxYamlBytes } from "../../fleet/import/yaml-reader";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getErrorText } from "../../remote/ssh/ssh-error";
 import { writeFileAtomically } from "../../base/store/write-file";
 

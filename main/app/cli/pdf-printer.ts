@@ -1,7 +1,7 @@
 // Prints through Electron's main process, within time limits. The command keeps them, because without a display some versions
 // of Electron block that process when it creates a window.
 import { createMessage } from "../../../contract/i18n/message";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { MainProcessClient } from "../../base/ipc/electron-client";
 
 export interface PdfPrinter {

@@ -1,7 +1,7 @@
 // Ties each refusal to the place in the file that caused it.
 import type { Message } from "../../../contract/i18n/message";
 import type { ConfigRemark } from "../../../contract/ipc/requests/config";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getUserFacingMessage } from "../../base/ipc/user-facing-error";
 
 export type ConfigPath = ConfigRemark["path"];

@@ -9,7 +9,8 @@ import { createConnectionsAndCredentials } from "../../fleet/credentials/connect
 import { openCoreContext } from "./context";
 import { createDesktopHandlers } from "./handlers/desktop";
 import { type ServerHello, createFailure } from "../../base/ipc/control-protocol";
-import { type IpcRequestHandlers, RequestError, dispatchRequest } from "../../base/ipc/dispatch";
+import { type IpcRequestHandlers, dispatchRequest } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { BackendApi, CoreDeps, CoreListener } from "../../base/ipc/port";
 import { type ServerAddress, openServerStream } from "../attach/open-stream";
 import { type ServerSession, startServerSession } from "../attach/server-session";

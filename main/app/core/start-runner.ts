@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../../contract/i18n/message";
 import type { openJournalWithLock } from "../../recovery/runner/journal/open-journal";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { createLeaseManager } from "../../recovery/runner/lease/lease";
 import { createSshLeaseClient } from "../../recovery/runner/execute/perform-lease";
 import { createRecoveryRunner } from "../../recovery/runner/runner";

@@ -8,9 +8,7 @@ import {
 import { describeInvalidArgument } from "../../../contract/ipc/invalid-argument";
 import { createMessage } from "../../../contract/i18n/message";
 import { getUserFacingMessage } from "./user-facing-error";
-import { RequestError, type RequestErrorKind } from "./request-error";
-
-export { RequestError, type RequestErrorKind };
+import { RequestError } from "./request-error";
 
 /** Maps each request name to its handler. A missing handler is a compile error. */
 export type IpcRequestHandlers = {

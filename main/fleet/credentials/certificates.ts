@@ -12,7 +12,7 @@ import type { PinnedCertificateStore } from "../../remote/probe/wire/tls";
 import type { AuditLog } from "../../base/store/audit-log";
 import type { StoredDocument } from "../../base/store/state";
 import { StoreError } from "../../base/store/store-error";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getOperatorName } from "../../base/ipc/caller";
 
 export interface CertificateStoreDeps {

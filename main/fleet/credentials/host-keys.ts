@@ -10,7 +10,7 @@ import { computeKeyFingerprint, getKeyType } from "../../remote/ssh/keys/public-
 import type { ResolvedLogin } from "../../remote/ssh/config/resolved-login";
 import type { SessionSecrets } from "../../remote/ssh/session-secrets";
 import type { AuditLog } from "../../base/store/audit-log";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getOperatorName } from "../../base/ipc/caller";
 
 export interface HostKeyServiceDeps {

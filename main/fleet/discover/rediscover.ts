@@ -9,7 +9,8 @@ import type {
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { mergeDiscovery, type DiscoveryMergeResult } from "./merge";
 import type { AnyEngine } from "../../engines/api/engine";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { SharedHandlerFunctions } from "../inventory/request-helpers";
 import { runDiscovery, type DiscoveryServices } from "./find-cluster";
 import { listSignsOfLife } from "../inventory/signs-of-life";

@@ -6,7 +6,7 @@ import { applyHostImportDiff, diffImportedHosts, keepWorkingLogins, type HostImp
 import type { ParsedHosts } from "./parse-result";
 import type { HostFileImportResult, ImportChoices } from "./read-hosts";
 import type { StoredDocument } from "../../base/store/state";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 
 export interface HostImportService {
   /**

@@ -1,6 +1,7 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { listMemberSettings, applySettingsChange, type ChangedCluster } from "./member-settings";
 import type { Services } from "../../services";
 import type { SharedHandlerFunctions } from "./request-helpers";

@@ -2,7 +2,7 @@ import type { AliasedLogin, Cluster, Login, SshLoginUpdate } from "../../../cont
 import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { StoredDocument } from "../../base/store/state";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { ImportedHost } from "../../../contract/model/hosts";
 
 const typedFields = ["user", "port", "transport", "relay"] as const;

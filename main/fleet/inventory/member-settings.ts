@@ -5,7 +5,7 @@ import { redactNamedSecrets } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChangeAuditEntry, MemberSettings, SettingsChange } from "../../../contract/model/settings";
 import type { SettingField, SettingFields } from "../../engines/api/member";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 
 const maxTextLength = 4096;
 

@@ -2,7 +2,7 @@ import { hideCommandValue } from "../../../contract/logic/custom-commands";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { getOperatorName } from "../../base/ipc/caller";
 import type { Services } from "../../services";
 

@@ -1,7 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { findLimits, formatLimits, parseLimits } from "../../../contract/logic/thresholds";
 import { thresholds, type ThresholdName, type ThresholdSetting } from "../../../contract/model/thresholds";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import { updatePreferences } from "./read-only";
 import type { SharedHandlerFunctions } from "./request-helpers";

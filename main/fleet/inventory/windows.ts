@@ -2,7 +2,8 @@ import { createMessage } from "../../../contract/i18n/message";
 import { changeWindows, dropExpiredWindows, findOpenInterval } from "../../../contract/logic/windows";
 import type { MaintenanceWindow } from "../../../contract/model/windows";
 import { getOperatorName } from "../../base/ipc/caller";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import type { SharedHandlerFunctions } from "./request-helpers";
 

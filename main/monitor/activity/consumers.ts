@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { GroupLag, OffsetReset } from "../../../contract/model/consumers";
 import type { Cluster } from "../../../contract/model/inventory";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { OffsetMove } from "../../engines/api/consumers";
 import { resolveLookups } from "../../engines/api/lookups";
 import { buildMemberConfig } from "../../fleet/inventory/gather";

@@ -9,7 +9,7 @@ import { buildMemberConfig, listPolledMembers } from "../../fleet/inventory/gath
 import type { Probe, Reading } from "../../remote/probe/probe";
 import { createProbeRunner } from "../../remote/probe/run-probes";
 import type { Services } from "../../services";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 
 /** PostgreSQL publishes a session's counters at most once a second. */
 const sampleIntervalMs = 2_000;

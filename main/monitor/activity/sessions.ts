@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { redactAll } from "../../../contract/logic/redact";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { SessionList, SessionsRequest } from "../../../contract/model/sessions";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { resolveLookups } from "../../engines/api/lookups";
 import { arrangeSessions } from "../../engines/shared/sessions/arrange";
 import { buildMemberConfig } from "../../fleet/inventory/gather";

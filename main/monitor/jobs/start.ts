@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { PlanResponse } from "../../../contract/model/recovery";
 import type { ConnectionsAndCredentials } from "../../fleet/credentials/connections";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { findPlatformGraph } from "../../fleet/inventory/platform-graph";
 import type { Probe, Reading } from "../../remote/probe/probe";
 import { createProbeRunner } from "../../remote/probe/run-probes";

@@ -11,7 +11,7 @@ import type { Cluster, Member } from "../../../contract/model/inventory";
 import type { LogPatternReport } from "../../../contract/model/log-patterns";
 import { catalogues } from "../../catalogue";
 import { limitToAllowedCommands } from "../../engines/shared/control/host-access";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { createConcurrencyLimiter } from "../../base/limiter";
 import { buildMemberConfig } from "../../fleet/inventory/gather";
 import { ValueUnavailableError } from "../../remote/probe/probe";

@@ -9,7 +9,7 @@ import { findEngine } from "../../engines/find-engine";
 import type { LocalServices, Services } from "../../services";
 import type { DifferingPlaces } from "./differing-places";
 import type { ComparisonStore } from "./store";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 
 export interface ComparisonDeps
   extends

@@ -15,7 +15,7 @@ import { listDrift, listSettingChanges, type Drift, type ServerSettings } from "
 import { createQuerySender, describeWithoutData } from "./io";
 import { readServer } from "./read-settings";
 import { buildSettingsTable } from "./settings-table";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { packBaseline, settingsBaselineSchema, unpackBaseline } from "./settings-baseline";
 import { createAbortController, openLastSnapshot, type ComparisonDeps } from "./deps";
 

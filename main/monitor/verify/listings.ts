@@ -5,7 +5,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { DifferenceListing, UnitResult } from "../../../contract/model/verification";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { DataUnit } from "../../engines/shared/verify/api";
 import { createSkippedUnit } from "../../engines/shared/verify/units";
 import { createAbortController, type ComparisonDeps } from "./deps";

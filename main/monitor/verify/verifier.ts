@@ -13,7 +13,7 @@ import {
   verificationRunSchema,
   type VerificationRun,
 } from "./run-state";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { createAbortController, type ComparisonDeps } from "./deps";
 import { continueVerification, explainStop } from "./run-verification";
 

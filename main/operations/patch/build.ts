@@ -5,7 +5,7 @@ import { findCommandPassword } from "../../../contract/logic/command-passwords";
 import { defaultRebootTimeoutMs, type PatchPlan, type PatchWork } from "../../../contract/model/patch";
 import { createSharedHandlerFunctions } from "../../fleet/inventory/request-helpers";
 import { getOperatorName } from "../../base/ipc/caller";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { refuse } from "../shared/controller";
 import { createRecord } from "../shared/record";
 import type { LossScene } from "../readiness/loss";

@@ -7,7 +7,7 @@ import { searchForBackups, type BackupServices } from "../../monitor/backups/han
 import { catalogues } from "../../catalogue";
 import type { ConnectionsAndCredentials } from "../../fleet/credentials/connections";
 import { listBlindSpots } from "../../monitor/investigate/blind-spots";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { dryRunRecoveries } from "../../recovery/preflight/preflight";
 import type { Comparisons } from "../../monitor/verify/start";
 import type { ComparisonStore } from "../../monitor/verify/store";

@@ -1,7 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { HostLabel } from "../../../contract/model/readiness";
 import type { SharedHandlerFunctions } from "../../fleet/inventory/request-helpers";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import type { ReadinessChecker } from "./checker";
 

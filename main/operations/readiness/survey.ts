@@ -3,7 +3,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { findDependency, listRequiredClusters, type ClusterDependency } from "../../../contract/logic/platform";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { FailureDomain, HostLabel } from "../../../contract/model/readiness";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Probe } from "../../remote/probe/probe";
 import { createProbeRunner } from "../../remote/probe/run-probes";
 import type { Services } from "../../services";

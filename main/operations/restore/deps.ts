@@ -3,7 +3,7 @@ import type { BackupReading, BackupSource } from "../../../contract/model/backup
 import type { Cluster } from "../../../contract/model/inventory";
 import type { BackupTracking } from "../../monitor/backups/start";
 import type { BackupReference, SqlDialect } from "../../engines/api/backups";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Probe } from "../../remote/probe/probe";
 import type { LocalServices } from "../../services";
 

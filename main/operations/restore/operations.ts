@@ -5,7 +5,7 @@ import { isCopyOnHost, isUnsavedId } from "../../../contract/logic/restore";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { maxKeepDays, type BackupCopy, type RestoreRequest } from "../../../contract/model/restore";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { deriveUniqueId } from "../../recovery/runner/execute/placeholders";
 import type { Services } from "../../services";
 import { Refusal, type RestoreDeps } from "./deps";

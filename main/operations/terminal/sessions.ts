@@ -2,7 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { createMessage } from "../../../contract/i18n/message";
 import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { SeparateConnections } from "../../remote/ssh/pool";
 import { formatSshRoute } from "../../remote/ssh/config/route";
 import { openRemoteTerminal, type RemoteTerminal } from "../../remote/ssh/terminal/terminal";

@@ -4,7 +4,8 @@ import type { ClientCheckSettings, ClientQuery } from "../../../contract/model/c
 import type { Cluster } from "../../../contract/model/inventory";
 import type { AnyEngine } from "../../engines/api/engine";
 import type { SharedHandlerFunctions } from "../../fleet/inventory/request-helpers";
-import { RequestError, type IpcRequestHandlers } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import { withdrawApproval } from "./canary/approval";
 import { canaryInstallation, canaryRemoval } from "./canary/plans";

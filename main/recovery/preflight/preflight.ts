@@ -18,7 +18,7 @@ import {
 import { pollClusterMembers, type ClusterPollResults } from "../../fleet/inventory/gather";
 import { createProbeRunner, describeProbeError } from "../../remote/probe/run-probes";
 import { getCommandRecordDirectory } from "../../remote/ssh/shell/durable-run";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import type { ConnectionsAndCredentials } from "../../fleet/credentials/connections";
 import { chooseRecoveryDryRunScenarios, type RecoveryDryRunScenario } from "./checks";

@@ -16,7 +16,7 @@ import type { SharedFactsPort } from "../runner/ports";
 import type { SshConnectionPool } from "../../remote/ssh/access";
 import type { StoredDocument } from "../../base/store/state";
 import type { LastLeaderStore } from "../../monitor/poll/leader-store";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { CoreDeps } from "../../base/ipc/port";
 import { getOperatorName } from "../../base/ipc/caller";
 import { listFactsOfAnyAccount, listOpenFacts } from "./fact-model";

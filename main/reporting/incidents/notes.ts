@@ -3,7 +3,8 @@ import type { RequestOutput } from "../../../contract/ipc/channels";
 import { redact } from "../../../contract/logic/redact";
 import type { Note } from "../../../contract/model/note";
 import { getOperatorName } from "../../base/ipc/caller";
-import { type IpcRequestHandlers, RequestError } from "../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 
 const maxNotes = 1_000;

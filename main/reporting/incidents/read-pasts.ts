@@ -22,7 +22,7 @@ import { describeLosses, sumIncidentLosses } from "./losses";
 import { listSummaryClauses } from "./sentence";
 import { catalogues } from "../../catalogue";
 import type { Services } from "../../services";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { buildClusterSummary } from "../../fleet/inventory/summary";
 import { maxAftermathMs } from "../../../contract/logic/history/outages";
 

@@ -11,7 +11,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { ClusterReadiness, Readiness } from "../../../contract/model/readiness";
 import { catalogues } from "../../catalogue";
 import { findCaller, getOperatorName } from "../../base/ipc/caller";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import type { Services } from "../../services";
 import { writeFileAtomically } from "../../base/store/write-file";
 import { anonymiseReadinessReport } from "./anonymise";

@@ -22,7 +22,7 @@ import { anonymiseReports } from "./anonymise";
 import { type ReportReader, restrictReport } from "./restrict";
 import { StoreError } from "../../base/store/store-error";
 import { writeFileAtomically } from "../../base/store/write-file";
-import { RequestError } from "../../base/ipc/dispatch";
+import { RequestError } from "../../base/ipc/request-error";
 import { catalogues } from "../../catalogue";
 import type { CoreDeps } from "../../base/ipc/port";
 import { findCaller, getOperatorName } from "../../base/ipc/caller";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/ssh/host-keys";
 import { systemClock } from "../../../main/base/clock";
-import { RequestError } from "../../../main/base/ipc/dispatch";
+import { RequestError } from "../../../main/base/ipc/request-error";
 import {
   createHostKeyService,
   type HostKeyService,

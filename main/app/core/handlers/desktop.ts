@@ -1,5 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { RequestError, type IpcRequestHandlers } from "../../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../../base/ipc/dispatch";
+import { RequestError } from "../../../base/ipc/request-error";
 import type { TrayAndAutostartControl } from "../../../base/ipc/port";
 
 export function createDesktopHandlers(

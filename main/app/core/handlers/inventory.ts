@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type { Cluster } from "../../../../contract/model/inventory";
 import { createMessage } from "../../../../contract/i18n/message";
-import { RequestError, type IpcRequestHandlers } from "../../../base/ipc/dispatch";
+import type { IpcRequestHandlers } from "../../../base/ipc/dispatch";
+import { RequestError } from "../../../base/ipc/request-error";
 import { replaceMute } from "../../../reporting/alerts/mutes";
 import { getSavedLogins } from "../../../fleet/inventory/logins";
 import { getOperatorName } from "../../../base/ipc/caller";
