@@ -41,7 +41,9 @@ export function listRivalLeaders({
   members,
 }: Pick<Assessment, "findings" | "members">): Assessment["members"] {
   // A sharded cluster has many leaders, so only those that the finding names are rivals.
-  const named = Object.values(findSplitBrain(findings)?.facts ?? {}).flatMap((fact) => String(fact).split(", "));
+  // A name may be followed by its term or timeline, as in `db-1 (5), db-2 (6)`.
+  const facts = Object.values(findSplitBrain(findings)?.facts ?? {});
+  const named = facts.flatMap((fact) => String(fact).split(/ \([^)]*\)|, /));
   const rivals = members.filter((one) => named.includes(one.member) && hasRoleTrait(one, "leads"));
   return rivals.length > 1 ? rivals : [];
 }

@@ -119,6 +119,13 @@ it.each([
   ).toEqual(expected);
 });
 
+it.each([
+  ["etcd", ["e1", "e3"]],
+  ["zookeeper", ["z1", "z3"]],
+])("names the rivals in a split brain of %s, whose finding gives their terms too", (id, rivals) => {
+  expect(listRivalLeaders(assess(id, "split-view")).map(({ member }) => member)).toEqual(rivals);
+});
+
 it("names the rivals in a Spark split brain, and ticks neither side", () => {
   const assessment = assess("spark", "split-view");
   expect(listRivalLeaders(assessment).map(({ member }) => member)).toEqual(["sp1:master", "sp2:master"]);
