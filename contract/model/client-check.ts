@@ -1,4 +1,4 @@
-// What the client check has found, and its settings. See docs/client-check.md.
+// What the client check has found, and its settings. See docs/failover.md.
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 

@@ -1,4 +1,4 @@
-// The runs of batch jobs, in one form for all engines. See docs/jobs.md.
+// The runs of batch jobs, in one form for all engines. See docs/investigating.md.
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 import { healthLevelSchema } from "./health";

@@ -32,7 +32,7 @@ const logMarkSchema = z.enum([
   "stop-request",
   /** The last line of a process. */
   "end",
-  /** What one of Evenkeel's checks makes a server log. It is never an error, and docs/logs.md lists it. */
+  /** What one of Evenkeel's checks makes a server log. It is never an error, and docs/investigating.md lists it. */
   "monitoring",
   /** An error of one client's connection. It says nothing about the server, and may quote data. */
   "connection",

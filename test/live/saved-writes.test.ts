@@ -11,7 +11,7 @@ const patiently = { timeout: 120_000, interval: 500 };
 const sql = (lab: Lab, host: string, statement: string) =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`);
 
-/** Follows docs/safety.md, "Getting saved writes back". */
+/** Follows docs/restore.md, "Writes that only an old primary had". */
 const querySavedRows = (lab: Lab, run: RunRecord, statement: string) =>
   lab.run(
     run.target,

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 
-/** The tasks of docs/tasks.md, as a configuration file declares them. */
+/** The tasks of docs/administration.md, as a configuration file declares them. */
 export function readTaskExamples() {
-  const blocks = [...readFileSync("docs/tasks.md", "utf8").matchAll(/```yaml\n([^]*?)```/g)];
+  const blocks = [...readFileSync("docs/administration.md", "utf8").matchAll(/```yaml\n([^]*?)```/g)];
   return Object.assign({}, ...blocks.map(([, text]) => parse(text).tasks));
 }

@@ -174,7 +174,7 @@ describe("the script that runs a command once", () => {
   });
 
   it("matches the checksum in the documentation, and is short enough to review", () => {
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/security.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/development/formats.md"), "utf8");
     expect(page).toContain(detachedRunnerScriptSha256);
     expect(Buffer.byteLength(detachedCommandRunnerScript)).toBeLessThanOrEqual(9 << 10);
   });

@@ -17,7 +17,7 @@ async function runPlaybook({ lab, evenkeel }, hosts) {
   // The lab has no logind, which the real `shutdown` needs.
   for (const host of hosts)
     await lab.run(host, "cd /sbin; rm shutdown; printf '#!/bin/sh\\nreboot\\n' >shutdown; chmod +x shutdown");
-  writeFileSync(`${directory}/patch.yml`, /```yaml\n([^]*?)```/.exec(readFileSync("docs/patching.md", "utf8"))[1]);
+  writeFileSync(`${directory}/patch.yml`, /```yaml\n([^]*?)```/.exec(readFileSync("docs/maintenance.md", "utf8"))[1]);
   writeFileSync(`${directory}/hosts.ini`, `[databases]\n${hosts.join("\n")}\n`);
   writeFileSync(`${directory}/evenkeel`, `#!/bin/sh\nexec ${quoteShellArgs(evenkeel.buildCommand())} "$@"\n`, {
     mode: 0o755,

@@ -1,4 +1,4 @@
-// Follows docs/configuration.md: its playbook on a fresh host, and its steps to move the service to another.
+// Follows the playbook of docs/configuration.md on a fresh host, and the steps of docs/team.md to move the service.
 import { execFile, execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,9 +12,8 @@ import { checkProgramInstalled } from "../../../tools/setup/skipped-tests";
 
 const whyNot = checkLabRequirements("monitoring") ?? checkProgramInstalled("ansible-playbook");
 const patient = { timeout: 180_000, interval: 3_000 };
-const blocks = [...readFileSync("docs/configuration.md", "utf8").matchAll(/```\w+\n([^]*?)```/g)].map(
-  ([, text]) => text,
-);
+const manual = readFileSync("docs/configuration.md", "utf8") + readFileSync("docs/team.md", "utf8");
+const blocks = [...manual.matchAll(/```\w+\n([^]*?)```/g)].map(([, text]) => text);
 const findBlock = (word) => blocks.find((text) => text.includes(word));
 const getRoot = (lab, host) => `/proc/${findInitProcess(lab.record, lab.host(host)).pid}/root`;
 

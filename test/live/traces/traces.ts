@@ -1,4 +1,4 @@
-// Evenkeel must not make a sound server log a warning or an error, apart from those that docs/logs.md lists.
+// Evenkeel must not make a sound server log a warning or an error, apart from those that docs/investigating.md lists.
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as investigations from "../../../main/monitor/investigate/start";

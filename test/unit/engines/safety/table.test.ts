@@ -109,7 +109,7 @@ it("is published in the manual", async () => {
   );
   const page = [
     "# Safety rules by engine\n",
-    "A tick means that the [rule](../safety.md) is tested on that engine's recorded responses. A number gives the reason why it does not apply.",
+    "A tick means that the [rule](../recovery.md#safety-rules) is tested on that engine's recorded responses. A number gives the reason why it does not apply.",
     "`test/unit/engines/safety` generates this page.\n",
     formatRow(["Rule", ...engines.map(getTitle)]),
     formatRow(["---", ...engines.map(() => ":-:")]),
