@@ -24,7 +24,7 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has the finding {{ $labels.code }}"
           description: "Run: evenkeel explain {{ $labels.code }}"
-          runbook_url: https://github.com/evenkeel/evenkeel/blob/main/docs/findings.md#{{ $labels.code | reReplaceAll "/" "" | toLower }}
+          runbook_url: https://github.com/evenkeel/evenkeel/blob/main/docs/findings/{{ $labels.code | reReplaceAll "/.*" "" | reReplaceAll "^(access|assess|backup|discover|investigate|jobs|limit|logs|parts|platform|problem|safety|team|verify)$" "README" }}.md#{{ $labels.code | reReplaceAll "/" "" | toLower }}
       - alert: EvenkeelNoSuccessor
         expr: evenkeel_member_replaceable == 0
         for: 30m
@@ -32,7 +32,7 @@ groups:
           severity: warning
         annotations:
           summary: "No server could take over from {{ $labels.member }} in {{ $labels.cluster }}"
-          runbook_url: https://github.com/evenkeel/evenkeel/blob/main/docs/findings.md#assessnosuccessor
+          runbook_url: https://github.com/evenkeel/evenkeel/blob/main/docs/findings/README.md#assessnosuccessor
       - alert: EvenkeelReplicationLag
         expr: evenkeel_member_lag_bytes > 256 * 1024 * 1024
         for: 10m

@@ -1,5 +1,8 @@
 // `npm run docs:findings` rewrites the reference of findings.
-import { writeFileSync } from "node:fs";
-import { buildFindingsPage, findingsPagePath } from "./findings-page";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { buildFindingsPages, findingsFolder } from "./findings-pages";
 
-writeFileSync(findingsPagePath, await buildFindingsPage());
+const pages = await buildFindingsPages();
+rmSync(findingsFolder, { recursive: true, force: true });
+mkdirSync(findingsFolder);
+for (const [name, text] of pages) writeFileSync(`${findingsFolder}/${name}`, text);

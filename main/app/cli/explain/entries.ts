@@ -1,4 +1,4 @@
-// Builds the reference of findings from their declarations and messages, for `evenkeel explain` and docs/findings.md.
+// Builds the reference of findings from their declarations and messages, for `evenkeel explain` and docs/findings.
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage, type Catalogue, type Language, type Message } from "../../../../contract/i18n/message";
 import { formatLimits } from "../../../../contract/logic/thresholds";

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { thresholdNames } from "../../../../contract/model/thresholds";
 import { runCommand } from "../../../../main/app/cli/command";
@@ -6,7 +6,7 @@ import { loadReference } from "../../../../main/app/cli/explain/entries";
 import { describeTemplate } from "../../../../main/app/cli/explain/template-text";
 import { hostMonitoringEngine } from "../../../../main/engines/registry";
 import { commonFindings } from "../../../../main/monitor/assess/common-findings";
-import { buildFindingsPage, findingsPagePath } from "../../../../tools/docs/findings-page";
+import { buildFindingsPages, findingsFolder } from "../../../../tools/docs/findings-pages";
 import { listCaseNames, replayCase } from "../../../../tools/record/case";
 import { engines } from "../../../../tools/setup/all-engines";
 
@@ -21,7 +21,24 @@ async function explain(...words: string[]) {
 
 describe("the reference of findings", () => {
   it("is up to date; `npm run docs:findings` rewrites it", async () => {
-    expect(readFileSync(findingsPagePath, "utf8").split("\n")).toEqual((await buildFindingsPage()).split("\n"));
+    const pages = await buildFindingsPages();
+    expect(new Set(readdirSync(findingsFolder))).toEqual(new Set(pages.keys()));
+    for (const [name, text] of pages)
+      expect(readFileSync(`${findingsFolder}/${name}`, "utf8").split("\n"), name).toEqual(text.split("\n"));
+  });
+
+  it("has every finding on the page to which the Prometheus rules link", async () => {
+    const rules = readFileSync("packaging/monitoring/evenkeel.rules.yml", "utf8");
+    const [, commonPrefixes] = /reReplaceAll "([^"]+)" "README"/.exec(rules);
+    const pages = await buildFindingsPages();
+    const misplaced = (await loadReference("en"))
+      .filter(({ kind }) => kind === "finding")
+      .map(({ code }) => code)
+      .filter((code) => {
+        const page = code.replace(/\/.*/, "").replace(new RegExp(commonPrefixes), "README");
+        return !pages.get(`${page}.md`)?.includes(`# ${code}\n`);
+      });
+    expect(misplaced).toEqual([]);
   });
 
   it.each(["en", "zh-CN"] as const)(
