@@ -11,8 +11,12 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
   it("declares the versions that the manual lists", () => {
     const products = engine.open(({ reading }) => Object.entries(reading.versions?.products ?? {}));
     expect(products).not.toEqual([]);
-    for (const [product, { reads, recovers }] of products)
-      expect(manual).toMatch(new RegExp(`\\| ${product} +\\| ${reads.join(" to ")} +\\|.*${recovers.join(" to ")}`));
+    for (const [product, { reads, recovers }] of products) {
+      const [, supported] = new RegExp(`^\\| ${product} +\\| ([^|]+)`, "m").exec(manual) ?? [];
+      const ranges = supported?.match(/[\d.]+ to [\d.]+/g);
+      expect(ranges?.[0], product).toBe(reads.join(" to "));
+      expect(ranges, product).toContain(recovers.join(" to "));
+    }
   });
 
   it("reads a supported version from a recorded cluster", () => {
