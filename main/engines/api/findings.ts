@@ -1,4 +1,4 @@
-// How a finding is declared. See docs/development/adding-an-engine.md.
+// How a finding is declared. See docs/development/engine-reference.md.
 import type { MessageCode } from "../../../contract/i18n/message";
 import type { Consequence } from "../../../contract/model/consequence";
 import type { FindingCode, FindingKind, HealthLevel } from "../../../contract/model/health";

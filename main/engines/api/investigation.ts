@@ -1,4 +1,4 @@
-// How an engine's findings are investigated. See docs/development/adding-an-engine.md.
+// How an engine's findings are investigated. See docs/development/engine-reference.md.
 import type { Message, MessageCode } from "../../../contract/i18n/message";
 import type { Cause, DiskUsage, Quote } from "../../../contract/model/diagnosis";
 import type { Finding, FindingCode } from "../../../contract/model/health";

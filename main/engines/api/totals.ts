@@ -1,4 +1,4 @@
-// Every finding about a total says where its largest parts come from. See docs/development/adding-an-engine.md.
+// Every finding about a total says where its largest parts come from. See docs/development/engine-reference.md.
 import type { FindingCode } from "../../../contract/model/health";
 import type { Breakdown } from "../../../contract/model/parts";
 import type { FindingOf } from "./findings";

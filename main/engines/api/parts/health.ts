@@ -1,5 +1,5 @@
 import type { TotalsTable } from "../totals";
-import { type FindingTable } from "../findings";
+import type { FindingTable } from "../findings";
 import type { EngineDiagnostics } from "../investigation";
 import type { SettingFields } from "../member";
 import type { EngineLogs } from "../logs";

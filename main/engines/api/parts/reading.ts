@@ -1,5 +1,5 @@
 import type { Probes } from "../../../remote/probe/probe";
-import { type EngineVersionPolicy } from "../../shared/versions";
+import type { EngineVersionPolicy } from "../../shared/versions";
 import type { SettingFields, MemberConfig, MemberProbeResults } from "../member";
 
 /** What a poll asks each server, and how the answers become the snapshot that the other parts read. */
