@@ -23,9 +23,9 @@ describe("host scripts", () => {
   it("read a command line with a plain `read` only where its first word is enough", () => {
     const firstWordOnly = [
       "fleet/discover/survey.ts",
-      "engines/postgresql/replication/find-servers.ts",
-      "engines/postgresql/replication/tools.ts",
-      "engines/redis/server/liveness.ts",
+      "engines/postgresql/replication/discovery/find-servers.ts",
+      "engines/postgresql/replication/reading/tools.ts",
+      "engines/redis/server/reading/liveness.ts",
     ];
     expect(findUses(/\bread -r [^;|\n]*<[^ ;]*cmdline/).filter((path) => !firstWordOnly.includes(path))).toEqual([]);
   });

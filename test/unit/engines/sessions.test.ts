@@ -60,7 +60,7 @@ describe("the plan for one session", () => {
   const running = session(7, { origin: "500", state: "running", statementAtMs: 900, transactionAtMs: 800 });
   const plan = (act, seen, now) => {
     const { action, target, options } = buildSessionPlanRequest(act, "p1", { blockedCount: 0, ...seen });
-    return composeSessionRecovery(action, target, options).plan({ sessions: source }, null, show(now));
+    return composeSessionRecovery(action, target, options).plan({ activity: { sessions: source } }, null, show(now));
   };
   const holder = { ...running, blockedCount: 2 };
 
@@ -98,7 +98,11 @@ describe("the plan for one session", () => {
     ["7 (p1)", { origin: "500", since: "1 OR true" }],
     ["7 (p1)", undefined],
   ])("takes no text for a number: %s %o", (target, options) => {
-    const planned = composeSessionRecovery("sessions/end", target, options).plan({ sessions: source }, null, show([]));
+    const planned = composeSessionRecovery("sessions/end", target, options).plan(
+      { activity: { sessions: source } },
+      null,
+      show([]),
+    );
     expect(planned.blockers).toMatchObject([{ code: "sessions/invalid" }]);
   });
 });

@@ -26,6 +26,7 @@ import {
 import { replayCase, type ResponseModifier } from "../../../../../tools/record/case";
 import { patroniSafety } from "../../../../../main/engines/postgresql/patroni/recovery/safety";
 import { enforceSafetyRules } from "../../../../../main/engines/shared/safety/enforce";
+import { gradeProblem } from "../../../../../main/monitor/assess/thresholds";
 
 const failoverAction = enforceSafetyRules(patroniSafety, failoverDefinition);
 const switchoverAction = enforceSafetyRules(patroniSafety, switchoverDefinition);
@@ -40,6 +41,14 @@ const recorded = (name: string, alter?: ResponseModifier): Members =>
     name,
     alter,
   );
+
+/** A rule may also return a measurement that is below its threshold, which is no finding. */
+function listFoundCodes(snapshot: PatroniSnapshot): readonly string[] {
+  const defaults = { settings: [], clusterId: null };
+  return listRules(patroniFindings)
+    .filter(({ find }) => find(snapshot).some((problem) => gradeProblem(problem, defaults) !== null))
+    .map(({ code }) => code);
+}
 
 /** Changes each member's self-reported status, by index. */
 function withChangedState(
@@ -222,9 +231,7 @@ describe("a Patroni that does not respond", () => {
       "silent",
       "hung",
     ]);
-    const found = listRules(patroniFindings)
-      .filter(({ find }) => find(buildAfterTwoPolls(0)).length > 0)
-      .map(({ code }) => code);
+    const found = listFoundCodes(buildAfterTwoPolls(0));
     expect(found).toEqual(["patroni/PrimaryUnguarded", "patroni/PatroniHung"]);
   });
 
@@ -245,11 +252,7 @@ describe("a PostgreSQL server that did not respond to its own Patroni", () => {
       ),
     );
     expect(now.members.find(({ member }) => member === replica)?.memberState.kind).toBe("silent");
-    expect(
-      listRules(patroniFindings)
-        .filter(({ find }) => find(now).length > 0)
-        .map(({ code }) => code),
-    ).toEqual(["patroni/MemberNotRead"]);
+    expect(listFoundCodes(now)).toEqual(["patroni/MemberNotRead"]);
     const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.blockers ?? [];
     expect(codes(objections)).toEqual(["patroni/not-read"]);
   });
