@@ -279,10 +279,14 @@ function listFailuresAtStart(
   const isMoment = fromMs === untilMs;
   // An event says itself which server failed. One that failed shortly before has nothing to do with it.
   if (isMoment && graveEvents.some((one) => one.fromMs === fromMs)) return [];
-  return findings
+  const failures = findings
     .filter((one) => isServerFailure(one.finding) && Math.abs(one.fromMs - fromMs) <= hostDelayMs)
-    .filter((one) => one.untilMs >= fromMs || isMoment)
-    .map(({ finding }) => finding);
+    .filter((one) => one.untilMs >= fromMs || isMoment);
+  // A server that was seen to stop explains the outage, so what fails after its end is another matter.
+  const isExplained = failures.some(
+    (one) => one.finding.kind === "stopped" && one.fromMs >= fromMs && one.fromMs < untilMs,
+  );
+  return failures.filter((one) => !isExplained || one.fromMs <= untilMs).map(({ finding }) => finding);
 }
 
 /** What follows the replacement of a leader, such as a split brain when its host returns, is the cause only as a last resort. */

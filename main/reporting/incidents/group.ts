@@ -5,6 +5,9 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../../contract/model/history/event-history";
 import type { IncidentRecord } from "../../../contract/model/history/incident";
 import type { RunRecord } from "../../../contract/model/recovery";
+import { measureLengthRange } from "../../../contract/logic/history/episodes";
+import { sumDownMs } from "../../../contract/logic/history/incidents";
+import { compareByStart } from "../../../contract/logic/history/intervals";
 import { type ClusterOutage, listClusterOutages } from "../../../contract/logic/history/outages";
 
 /** What is known of one cluster's past and present. */
@@ -99,8 +102,9 @@ function isAffectedBy(past: ClusterPast, part: IncidentPart): boolean {
   );
 }
 
+/** A cluster's own history has already joined those of its outages that belong together. */
 function belongTogether(one: IncidentPart, other: IncidentPart): boolean {
-  if (!intervalsOverlap(one.outage, other.outage, incidentSpreadMs)) return false;
+  if (one.cluster === other.cluster || !intervalsOverlap(one.outage, other.outage, incidentSpreadMs)) return false;
   return (
     followsFrom(one, other) ||
     followsFrom(other, one) ||
@@ -143,6 +147,29 @@ export function groupIncidents(pasts: readonly ClusterPast[]): readonly GroupedI
     });
   }
   return incidents.reverse();
+}
+
+/** Returns the first part's outage with the time of all outages of its cluster. Another cluster's can link several. */
+export function sumRootOutages({ parts: [root, ...others] }: GroupedIncident): ClusterOutage {
+  const outages = [root, ...others].filter(({ cluster }) => cluster === root.cluster).map(({ outage }) => outage);
+  if (outages.length === 1) return root.outage;
+  const episodes = outages.flatMap((one) => one.episodes).sort(compareByStart);
+  const downRange = measureLengthRange(episodes);
+  const { downRange: _ownRange, ...outage } = root.outage;
+  return {
+    ...outage,
+    severity: rateWorst(outages),
+    end: outages.find(({ end }) => end !== "over")?.end ?? "over",
+    downMs: sumDownMs(outages),
+    episodes,
+    ...(downRange && { downRange }),
+  };
+}
+
+const severitiesWorstFirst = ["critical", "probable", "partial", "slow"] as const;
+
+export function rateWorst(outages: readonly ClusterOutage[]): ClusterOutage["severity"] {
+  return severitiesWorstFirst.find((one) => outages.some(({ severity }) => severity === one)) ?? "takeover";
 }
 
 /** Merges what is stored of an incident. It can have several records, because two incidents may turn out to be one. */

@@ -7,7 +7,7 @@ import { formatNameList } from "../../../contract/logic/verdicts";
 import type { Finding } from "../../../contract/model/health";
 import type { LostAmountFacts } from "../../../contract/model/message-facts";
 import { isOldFailure, listFailures } from "./causes";
-import type { IncidentContext, IncidentPart } from "./group";
+import { type IncidentContext, type IncidentPart, sumRootOutages } from "./group";
 import { storesData, listIncidentLosses } from "./losses";
 import { sumLengthsMs, toWholeSeconds } from "../../../contract/logic/history/intervals";
 import { isDowntime } from "../../../contract/logic/service";
@@ -17,7 +17,8 @@ const minPartialMs = 10_000;
 
 export function listSummaryClauses(context: IncidentContext): Message[] {
   const [root] = context.incident.parts;
-  const clauses = [describeFailure(context, root), describeService(root), describeReturn(root), describeLoss(context)];
+  const service = describeService({ ...root, outage: sumRootOutages(context.incident) });
+  const clauses = [describeFailure(context, root), service, describeReturn(root), describeLoss(context)];
   return clauses.filter((clause) => clause !== null);
 }
 

@@ -2,11 +2,9 @@ import { type Message, createMessage } from "../../../contract/i18n/message";
 import { nameOutage } from "../../../contract/logic/statements/incident";
 import type { IncidentDetails, IncidentSummary } from "../../../contract/model/history/incident";
 import type { RunRecord } from "../../../contract/model/recovery";
-import type { IncidentContext } from "./group";
+import { type IncidentContext, rateWorst, sumRootOutages } from "./group";
 import { listSummaryClauses } from "./sentence";
 import { getIncidentLengthMs } from "../../../contract/logic/history/incidents";
-
-const severitiesWorstFirst = ["critical", "probable", "partial", "slow"] as const;
 
 export function summarizeIncident(context: IncidentContext): IncidentSummary {
   const { incidentId, parts, affected, fromMs, untilMs } = context.incident;
@@ -17,7 +15,7 @@ export function summarizeIncident(context: IncidentContext): IncidentSummary {
       .filter(({ state, approvedAt }) => state !== "refused" && approvedAt >= fromMs)
       .map(({ approvedAt }) => approvedAt),
   );
-  const [{ outage: root }] = parts;
+  const root = sumRootOutages(context.incident);
   const ends = outages.map(({ end }) => end);
   return {
     incidentId,
@@ -28,7 +26,7 @@ export function summarizeIncident(context: IncidentContext): IncidentSummary {
     title: nameOutage(root, context.has),
     summary: listSummaryClauses(context),
     state: ends.includes("lasts") ? "ongoing" : ends.includes("unwatched") ? "unwatched" : "resolved",
-    severity: severitiesWorstFirst.find((one) => outages.some(({ severity }) => severity === one)) ?? "takeover",
+    severity: rateWorst(outages),
     began: findBeginning(context),
     detectedMs: Math.min(...outages.map(({ detectedMs }) => detectedMs)),
     actedMs: Number.isFinite(actedMs) ? actedMs : null,

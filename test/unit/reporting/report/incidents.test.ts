@@ -561,3 +561,49 @@ describe("what clients got", () => {
     expect(describeAll([replay({ 0: healthy, 5: connecting, 12: healthy })])).toMatchObject([{ severity: "probable" }]);
   });
 });
+
+describe("several outages of one cluster", () => {
+  const span = (from, until, told) => ({ fromMs: at(from), untilMs: at(until), end: "over", told });
+  const level = (from, until, one) => span(from, until, { kind: "level", level: one });
+  const failure = (from, until, finding) =>
+    span(from, until, {
+      kind: "finding",
+      finding: { facts: {}, explainedBy: null, firstSeenAt: at(from), ...finding },
+    });
+  const lose = (from, until) =>
+    failure(from, until, { code: "linux/NodeUnreachable", level: "unknown", subject: { kind: "node", node: "p2" } });
+  const stop = (from, until) => {
+    const { findings } = buildCaseAssessment("postgresql/primary-killed", 0);
+    return findings.map((one) => failure(from, until, { ...one, firstSeenAt: at(from) }));
+  };
+  const toPast = (clusterId, episodes) => {
+    const past = replay({ 0: "postgresql/healthy", 400: "postgresql/healthy" }, { clusterId, name: clusterId });
+    return { ...past, history: { ...past.history, episodes } };
+  };
+  const twice = [
+    ...[level(0, 10, "ok"), level(10, 54, "critical"), lose(10, 54)],
+    ...[level(54, 140, "ok"), level(140, 171, "critical"), lose(140, 171), level(171, 400, "ok")],
+  ];
+
+  it("stay apart, although the same host was lost", () => {
+    expect(describeAll([toPast("a", twice)]).map(({ lengthMs }) => lengthMs)).toEqual([31_000, 44_000]);
+  });
+
+  it("are added up if another cluster's outage links them", () => {
+    const long = [level(0, 20, "ok"), level(20, 171, "critical"), lose(20, 171), level(171, 400, "ok")];
+    const [incident, ...others] = describeAll([toPast("a", twice), toPast("b", long)]);
+    expect([incident.lengthMs, others]).toEqual([75_000, []]);
+    expect(incident.summary[1].facts).toMatchObject({ ms: 75_000, episodeCount: 2 });
+  });
+
+  it("do not blame a stopped server's outage on a host that is lost after its end", () => {
+    const episodes = [
+      level(0, 10, "ok"),
+      level(10, 41, "critical"),
+      ...stop(10, 41),
+      level(41, 400, "ok"),
+      lose(56, 64),
+    ];
+    expect(groupIncidents([toPast("a", episodes)])[0].parts[0].outage.lostHosts).toEqual([]);
+  });
+});
