@@ -64,7 +64,7 @@ export function buildServiceRecord(
 ): ServiceRecord {
   const polled = listPolledIntervals(episodes);
   const confirmed = listConfirmedOutages(episodes, runs);
-  const inferred = settleDoubts(polled, episodes, confirmed);
+  const inferred = settleDoubts(polled, episodes, confirmed, runs);
   const sampled = applyRunSamples(inferred, runs);
   const measured = applyMeasurements(sampled, listMeasurements(episodes, polled, runs));
 
@@ -105,7 +105,12 @@ function markDown(part: ServiceInterval, basis: ServiceBasis): ServiceInterval {
   return { ...part, level: "critical", service: "none", basis };
 }
 
-function settleDoubts(polled: Timeline, episodes: Episodes, confirmed: readonly ConfirmedOutage[]): Timeline {
+function settleDoubts(
+  polled: Timeline,
+  episodes: Episodes,
+  confirmed: readonly ConfirmedOutage[],
+  runs: readonly RunRecord[],
+): Timeline {
   const withWaits = overlay(polled, listWaitsForLostServers(episodes), (part): ServiceInterval =>
     part.service === "unknown" ? { ...part, service: "part", basis: "replacement" } : part,
   );
@@ -114,7 +119,11 @@ function settleDoubts(polled: Timeline, episodes: Episodes, confirmed: readonly 
     const outage = polled.find((one) => isDowntime(one) && intervalsOverlap(one, doubt));
     return part.service === "unknown" && outage !== undefined ? { ...part, service: outage.service } : part;
   });
-  return overlay(withHangs, [...listProbableOutages(episodes), ...listTimesWithoutLeader(episodes)], (part) =>
+  // A planned change of leader has a time without one too, and its run measures the pause.
+  const leaderless = listTimesWithoutLeader(episodes).filter(
+    (one) => findPlannedWork(one, { episodes, polled, runs }) === null,
+  );
+  return overlay(withHangs, [...listProbableOutages(episodes), ...leaderless], (part) =>
     isDowntime(part) ? part : { ...part, service: "unknown", basis: "suspicion" },
   );
 }

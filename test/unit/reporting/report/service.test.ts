@@ -114,3 +114,20 @@ it("records the worst reading of slow requests, with the onset and the cause of 
     { timeMs: 352, likelyCause: "first" },
   ]);
 });
+
+it.each([
+  ["an operator's run", [{ approvedAt: 5_000, endedAt: 30_000 }], []],
+  ["a run that began later", [{ approvedAt: 11_500, endedAt: 30_000 }], ["probable"]],
+  ["no run", [], ["probable"]],
+])("suspects an outage in a time without a leader only if it was not planned: %s", (_what, runs, severities) => {
+  const leader = (member) => ({ kind: "role", member, role: "postgresql/role.primary", roleTraits: ["leads"] });
+  const episodes = [
+    [0, 10_000, leader("p1")],
+    [0, 10_000, { ...leader("p2"), role: "postgresql/role.standby", roleTraits: ["replica"] }],
+    [0, 10_000, { kind: "level", level: "ok", service: "all" }],
+    [10_000, 40_000, { kind: "level", level: "degraded", service: "all" }],
+    [12_000, 40_000, leader("p2")],
+  ].map(([fromMs, untilMs, told]) => ({ fromMs, untilMs, end: "over", told }));
+  const done = runs.map((run) => ({ ...run, state: "done", traits: ["switchover"], operator: "ana", steps: [] }));
+  expect(listClusterOutages({ episodes }, done).map(({ severity }) => severity)).toEqual(severities);
+});
