@@ -1,9 +1,11 @@
 import type { LogPattern } from "../../api/logs";
 import type { ServerEngineId } from "../messages";
 
+export const fullDiskPattern = /no space left on device|disk quota exceeded/i;
+
 const patternsByCause = {
   "port-in-use": /address already in use|cannot assign requested address|java\.net\.BindException/i,
-  "disk-full": /no space left on device|disk quota exceeded/i,
+  "disk-full": fullDiskPattern,
   "read-only-disk": /read-only file system/i,
   // The last form is that of C and Go programs. Databases use "permission denied for" about their own privileges.
   "file-denied": /\(Permission denied\)|java\.nio\.file\.AccessDeniedException|: permission denied(?:$|["\\])/i,

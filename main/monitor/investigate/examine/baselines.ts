@@ -36,6 +36,8 @@ export interface BaselineDeps extends Pick<LocalServices, "clock" | "state" | "f
 
 const intervalMs = 3_600_000;
 const retryMs = 60_000;
+/** A cluster is often well a moment before its recovery ends. What that rewrote must not stay a difference for long. */
+const unfitRetryMs = 5_000;
 const unreadRetryMs = 600_000;
 
 export function isWell({ level }: Assessment): boolean {
@@ -94,7 +96,7 @@ export function createBaselineKeeper(deps: BaselineDeps): BaselineKeeper {
     const waitMs = (hasNewLeader || withStop.has(clusterId) ? retryMs : intervalMs) - ageMs;
     if (waitMs > 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + waitMs);
     const taken = await deps.take(clusterId);
-    if (taken === null) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + retryMs);
+    if (taken === null) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + unfitRetryMs);
     if (taken.size === 0) return void dueAtMs.set(clusterId, deps.clock.monotonicMs() + unreadRetryMs);
     withStop.delete(clusterId);
     if (deps.findCluster(clusterId) === null) return;

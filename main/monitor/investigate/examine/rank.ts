@@ -1,5 +1,6 @@
 // Decides which of a server's differences explain a symptom, and how certain that is.
 import type { Cause } from "../../../../contract/model/diagnosis";
+import { fullDiskPattern } from "../../../engines/shared/logs/log-patterns";
 import type { Difference } from "./differences";
 
 export interface Symptom {
@@ -46,12 +47,14 @@ export function rankDifferences(
  * 1. Proved: the server's own error names what has changed, and the server has failed, or fails for what the change took away.
  * 2. Likely: the error names it, or it takes something away, or the server has not worked since it started with the change.
  * 3. Nearness in time alone makes no cause, and a peer proves nothing.
+ * 4. A full disk explains a failure by itself, so a change that takes nothing away is then only listed.
  */
 function judge(one: Difference, symptom: Symptom, isPeer: boolean): RankedDifference["certainty"] {
   const { server } = symptom;
   if (server === "ended") return null;
   const fits = server === "failed" || canBreak(one, symptom);
   if (isNamed(one, symptom)) return fits && !isPeer && server !== "running" ? "proved" : "likely";
+  if (one.breaks === undefined && fullDiskPattern.test(symptom.errors)) return null;
   const isOldOnPeer = isPeer && one.atMs !== undefined && rateNearness(one, symptom) < 2;
   const keepsAllRights = one.code === "investigate/differs.rights" && one.breaks === undefined;
   const isTakenUp =

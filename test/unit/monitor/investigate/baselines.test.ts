@@ -58,8 +58,12 @@ it("takes new fingerprints after a stop or a change of leader, and expects the l
     5,
     assessAltered("redis-replication", "leader-killed", (raw) => raw),
   );
+  // The recovery is still running at the first poll that shows the cluster well.
+  take.mockResolvedValueOnce(null);
   await noteAfter(5, switched);
+  await noteAfter(0.1, switched);
+  expect(take).toHaveBeenCalledTimes(5);
   await noteAfter(5, switched);
-  expect(take).toHaveBeenCalledTimes(4);
+  expect(take).toHaveBeenCalledTimes(5);
   expect(failed).not.toHaveBeenCalled();
 });

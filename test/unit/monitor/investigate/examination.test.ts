@@ -104,6 +104,13 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     expect(changes).toEqual([expect.stringContaining("timeout 5")]);
   });
 
+  it("only lists a changed line if the server failed for a full disk", async () => {
+    appendFileSync(at("conf.d/more.conf"), "replicaof b 6379\n");
+    const { causes, changes } = await examine("No space left on device");
+    expect(causes).toEqual([expect.stringMatching(/^proved: /)]);
+    expect(changes).toEqual([expect.stringContaining("replicaof")]);
+  });
+
   it("proves nothing from a setting's name that is a common word", async () => {
     writeFileSync(at("main.conf"), readFileSync(at("main.conf"), "utf8").replace("port 6379", "bind ::"));
     const { causes } = await examine("Failed listening on port 6379: bind: Address already in use");
