@@ -2,7 +2,7 @@
 import { getNamedNode, readFacts, getNamedMember } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Cause, Diagnosis } from "../model/diagnosis";
-import type { DiskFacts } from "../model/finding-facts";
+import type { DiskFacts, FencedFacts } from "../model/finding-facts";
 import type { Finding } from "../model/health";
 import {
   failsToStart,
@@ -49,7 +49,7 @@ export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Di
   const all = omitEffectsOfStop([finding, ...caused.filter((one) => !merelyMisses(one, finding))])
     .flatMap(({ diagnosis }) => diagnosis ?? [])
     .filter((one) => hasContent(one) && (finding.level !== "unknown" || one.explainsDoubt === true));
-  if (all.length === 0) return null;
+  if (all.length === 0 || isExplainedByFence(finding, all)) return null;
   // What is likely for one symptom is needless once the cause of another is proved.
   const proving = all.filter(({ causes }) => causes.some(isProved));
   const telling = proving.length > 0 ? proving : all;
@@ -70,6 +70,12 @@ export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Di
     changes: collect(({ changes }) => changes),
     ...(finding.diagnosis?.diskUsage && { diskUsage: finding.diagnosis.diskUsage }),
   };
+}
+
+/** A fenced server is down because Evenkeel keeps it so. Only a cause or an error of its own adds to that. */
+function isExplainedByFence({ facts }: Finding, diagnoses: readonly Diagnosis[]): boolean {
+  if (readFacts<FencedFacts>(facts).fencedAt === undefined) return false;
+  return diagnoses.every(({ causes, lastErrors }) => causes.length + lastErrors.length === 0);
 }
 
 /** Returns true for a full disk whose largest content a recovery can remove. */

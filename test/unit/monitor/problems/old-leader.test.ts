@@ -1,5 +1,6 @@
 // What is said about a leader that is lost, replaced or fenced.
 import { describe, expect, it } from "vitest";
+import { getDiagnosis } from "../../../../contract/logic/diagnoses";
 import { markFenced } from "../../../../main/monitor/problems/failovers";
 import { noCircumstances } from "../../../../main/monitor/problems/circumstances";
 import { addPeerEvidence, listUnreadHostFindings } from "../../../../main/monitor/problems/lost-hosts";
@@ -139,6 +140,15 @@ describe("a stopped server", () => {
     const findCause = (approvedAt) =>
       markFenced({ ...stopped("a"), diagnosis }, { runs: [{ ...fence, approvedAt }], isFence: () => true }).diagnosis;
     expect([nowMs - 500, nowMs - 2_000].map(findCause)).toEqual([diagnosis, undefined]);
+  });
+
+  it("has no unknown cause once it is fenced, unless it has logged an error", () => {
+    const diagnosis = { causes: [], ruledOut: [say("fine")], unread: [], lastErrors: [], changes: [] };
+    const isShown = (runs, lastErrors = []) => {
+      const finding = { ...stopped("a"), diagnosis: { ...diagnosis, lastErrors } };
+      return getDiagnosis(markFenced(finding, { runs, isFence: () => true }), []) !== null;
+    };
+    expect([isShown([]), isShown([fence]), isShown([fence], [{ text: "PANIC" }])]).toEqual([true, false, true]);
   });
 
   it("has no other finding that speaks of the fence", () => {
