@@ -87,17 +87,21 @@ export async function pollClusterMembers<F extends SettingFields, P extends Prob
         : [];
     });
     const asked = outdated.length === 0 ? allProbes : { ...allProbes, ...Object.fromEntries(outdated) };
-    const results = await deps.take(access, member.member, asked, cached, purpose);
-    const ownReadings: Record<string, Reading<unknown>> = {};
-    for (const [name, result] of Object.entries(results)) {
-      taken.set(result.reading.evidence.id, result);
-      if (!(name in tlsProbes)) ownReadings[name] = result.reading;
-    }
     // Find the member in the previous poll by both host (`node`) and name, because the Linux engine, which monitors the
     // hosts themselves, uses the same member name on every host.
     const before = previous?.members.find(
       ({ memberConfig: { node, member: name } }) => node === member.node && name === member.member,
     );
+    const first = await deps.take(access, member.member, asked, cached, purpose);
+    // A host that is back may have rebooted, so nothing that was read before its absence is kept.
+    const isBack = before?.reachability.state === "unreachable" && access.state().state === "ready";
+    const isStale = isBack && Object.values(first).some((one) => one === cached.get(one.reading.evidence.id));
+    const results = isStale ? await deps.take(access, member.member, asked, new Map(), purpose) : first;
+    const ownReadings: Record<string, Reading<unknown>> = {};
+    for (const [name, result] of Object.entries(results)) {
+      taken.set(result.reading.evidence.id, result);
+      if (!(name in tlsProbes)) ownReadings[name] = result.reading;
+    }
     // The cast is safe because the keys come from `engine.probes`, but `Object.entries` loses their types.
     const readings = ownReadings as Readings<P>;
     // The cast is safe because these keys belong to the certificate probes, whose parsers produced the readings.

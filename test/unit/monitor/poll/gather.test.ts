@@ -69,6 +69,27 @@ describe("the previous reading used for comparison", () => {
     expect(second.members.map(({ previous }) => valueOf(previous?.pulse))).toEqual(["n1 0", "n2 0", "n3 0"]);
   });
 
+  it("is kept while its host is away, and read again as soon as the host is back", async () => {
+    const clock = createFakeClock();
+    let [said, state] = ["", {}];
+    const node = {
+      node: "n1",
+      read: () => Promise.resolve({ stdout: said, stderr: "", tookMs: 1 }),
+      state: () => state,
+    };
+    const deps = { access: { node: () => node }, take: createProbeRunner({ clock, wire: {} as never }) };
+    const engine = { settings: {}, reading: { probes: () => probes } };
+    const seen = [];
+    let before = null;
+    for (const [at, name] of ["ready", "broken", "ready", "ready"].entries()) {
+      [said, state] = [String(at), { state: name, error: new Error("lost") }];
+      clock.pass(1_000);
+      before = await pollClusterMembers(deps, engine, [{ member: "m", node: "n1", settings: {} }], before);
+      seen.push(valueOf(before.members[0].readings.count));
+    }
+    expect(seen).toEqual(["0", "0", "2", "2"]);
+  });
+
   it("is read again if the local clock was set back to before it", async () => {
     const clock = createFakeClock();
     let asked = 0;
