@@ -27,6 +27,7 @@ import {
 import { isAwaitingAcknowledgement } from "./run-caveat";
 import { endsServer } from "./run-effects";
 import { findSavedWrites } from "./saved-writes";
+import { isGuardedByStartCheck } from "./start-check";
 import { findClientRedirect, hasChangedLeader } from "./statements/client-redirect";
 import { isWayBack } from "./suggested-actions";
 import { hasFindingTrait, hasRecoveryTrait, hasRoleTrait, isSharedMessage } from "./traits";
@@ -59,12 +60,21 @@ export interface ChecklistInput {
 export function findChecklistRun(assessment: Assessment, runs: readonly RunRecord[]): RunRecord | null {
   const run = runs.toSorted((one, other) => one.approvedAt - other.approvedAt).findLast(hasChangedLeader);
   if (run === undefined || assessment.takenAt - run.approvedAt > maxAftermathMs) return null;
-  const promoted = assessment.members.find(({ member }) => member === findPromotedMember(run));
-  if (promoted?.role.state === "known" && !hasRoleTrait(promoted, "leads") && assessment.takenAt > (run.endedAt ?? 0))
-    return null;
+  if (hasLostLead(assessment, findPromotedMember(run), run)) return null;
   const returns = runs.filter((one) => one.approvedAt > run.approvedAt && one.state === "done" && isWayBack(one));
   const isRecent = [run, ...returns].some((one) => isAwaitingAcknowledgement(one, assessment.takenAt));
   return isRecent || listAwayLeaders(assessment, run, runs).length > 0 ? run : null;
+}
+
+/** Returns true if the server that a run promoted has another role by now, or cannot be read while an outage is suspected. */
+export function hasLostLead(
+  { members, findings, takenAt }: Assessment,
+  promoted: string | undefined,
+  run: RunRecord,
+): boolean {
+  const server = members.find(({ member }) => member === promoted);
+  if (server === undefined || takenAt <= (run.endedAt ?? 0)) return false;
+  return server.role.state === "known" ? !hasRoleTrait(server, "leads") : findings.some(mayBeOutage);
 }
 
 /** Lists the servers that the run replaced and that have not come back as replicas. */
@@ -203,7 +213,7 @@ function isRunning({ later }: OldLeader, isOfStep: (run: RunRecord) => boolean):
 
 /** A server that is stopped while its host boots may still start as a leader, so only a run on it ends this step. */
 function judgeReturn(old: OldLeader): Progress {
-  const { assessment, server, later, isSettled, hasReturned, has } = old;
+  const { assessment, change, runs, server, later, isSettled, hasReturned, has } = old;
   const { member, node } = server;
   const leads = hasRoleTrait(server, "leads");
   const isFenced = later.some((run) => run.state === "done" || isWayBack(run));
@@ -214,7 +224,11 @@ function judgeReturn(old: OldLeader): Progress {
     return { state: "open", task: describeFinding(assessment, split, has) };
   if (server.role.state === "known")
     return { state: "open", outcome: createMessage("incident/step.unfenced", { member }) };
-  const advice = [createMessage("incident/task.host", { node }), createMessage("incident/task.host.fence", { member })];
+  const atBoot = isGuardedByStartCheck(runs, member, change.target) ? "guarded" : "fence";
+  const advice = [
+    createMessage("incident/task.host", { node }),
+    createMessage(`incident/task.host.${atBoot}`, { member }),
+  ];
   return { state: "open", task: createTask(assessment.clusterId, advice) };
 }
 

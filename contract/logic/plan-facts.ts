@@ -40,7 +40,6 @@ export function describeMissingRollback(run: RunRecord, obstacle: Message): read
   const isPermanent = run.steps.some(
     ({ step }) => isPermanentStep(step) && step.undo.kind === "none" && step.undo.reason.code === obstacle.code,
   );
-  if (run.state === "done" && hasRecoveryTrait(run, "rejoin")) return [];
   if (run.state === "done" && hasRecoveryTrait(run, "switchover") && run.risk !== "R3")
     return [createMessage("ui/undo-by-switchover")];
   return isPermanent ? [createMessage("ui/no-undo"), obstacle] : [obstacle];
@@ -142,9 +141,6 @@ function classifyInterruption(plan: Plan): keyof typeof interruptionLevels {
 
 function describeUndo(plan: Plan): PlanFact {
   const name = "undo";
-  // A rejoin discards nothing, and itself starts what it stops.
-  if (hasRecoveryTrait(plan, "rejoin"))
-    return { name, level: "ok", answer: createMessage("recovery/fact.nothing-to-undo"), detail: null };
   const changing = plan.steps.filter(({ changes }) => changes);
   const final = changing.find(isPermanentStep) ?? changing.find(({ undo }) => undo.kind === "none");
   if (final?.undo.kind !== "none") {

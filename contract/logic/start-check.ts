@@ -1,9 +1,11 @@
 // Without the start check, a replaced primary takes writes when its host boots.
+import { getNamedMember } from "../i18n/facts";
 import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
 import type { AutoRecoveryKind, AutoRecoveryPolicy } from "../model/automatic";
+import type { RunRecord } from "../model/recovery";
 import type { MemberStartCheck, StartCheckStatus } from "../model/start-check";
-import { findOffer } from "./traits";
+import { findOffer, hasRecoveryTrait } from "./traits";
 import { formatNameList } from "./verdicts";
 
 export function allowsAutomaticFailover(allowed: AutoRecoveryPolicy): boolean {
@@ -50,4 +52,21 @@ export function findStartCheckOffer(
   const target = offer?.targets[0]?.target;
   if (offer === undefined || target === undefined || offer.objections.length > 0) return null;
   return { action: offer.action, target };
+}
+
+/**
+ * Returns true if the journal shows a start check on a replaced leader, whose host cannot be asked. The check knows only
+ * the members that it was installed with, so the successor must be among them.
+ */
+export function isGuardedByStartCheck(runs: readonly RunRecord[], member: string, successor: string): boolean {
+  const last = runs
+    .filter(({ state }) => state !== "refused")
+    .toSorted((one, other) => one.approvedAt - other.approvedAt)
+    .findLast(
+      (run) =>
+        hasRecoveryTrait(run, "start-check") || (run.target === member && hasRecoveryTrait(run, "removes-start-check")),
+    );
+  if (last?.state !== "done" || !hasRecoveryTrait(last, "start-check")) return false;
+  const covered = new Set(last.steps.map(({ step }) => getNamedMember(step.title.facts)));
+  return covered.has(member) && covered.has(successor);
 }

@@ -81,6 +81,7 @@ type SharedMessageName =
   | "needs-two-readings"
   | "silent.once"
   | "step.after-promotion"
+  | "warning.starts-when-switched-on"
   | "tolerance.hosts"
   | "warning.address-not-moved"
   | "warning.clients-not-moved"

@@ -63,3 +63,6 @@ export type PlaceFacts = DeclaredFacts<{ kind: string; place: string }>;
 
 /** How much data an incident lost. `amount` is a message code. */
 export type LostAmountFacts = DeclaredFacts<{ amount: string }>;
+
+/** `warning.starts-when-switched-on` */
+export type ReplacedPrimaryFacts = DeclaredFacts<{ primary: string }>;

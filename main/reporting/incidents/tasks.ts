@@ -2,12 +2,18 @@ import { createMessage } from "../../../contract/i18n/message";
 import { isSameFinding, listFindingsCausedBy, listRootCauseFindings } from "../../../contract/logic/findings";
 import { refusesClients } from "../../../contract/logic/service";
 import { hasChangedLeader, isRedirectConfirmed } from "../../../contract/logic/statements/client-redirect";
-import { findChecklistRun, listChecklist, listRedirectTasks, wasPolledAfter } from "../../../contract/logic/checklist";
+import {
+  findChecklistRun,
+  hasLostLead,
+  listChecklist,
+  listRedirectTasks,
+  wasPolledAfter,
+} from "../../../contract/logic/checklist";
 import { listFindingTasks } from "../../../contract/logic/finding-tasks";
 import { listFindingSpans } from "../../../contract/logic/timeline";
 import type { Finding } from "../../../contract/model/health";
 import type { IncidentTask } from "../../../contract/model/history/incident";
-import { hasFindingTrait, hasRoleTrait } from "../../../contract/logic/traits";
+import { hasFindingTrait } from "../../../contract/logic/traits";
 import type { IncidentContext, IncidentPart } from "./group";
 import { getActionFacts } from "./summary";
 
@@ -30,11 +36,7 @@ function listRedirects(
     .toSorted((one, other) => one.approvedAt - other.approvedAt)
     .at(-1);
   if (last === undefined || !outage.runs.includes(last)) return [];
-  const promoted = current?.members.find(({ member }) => member === last.target);
-  const hasSteppedDown =
-    promoted?.role.state === "known" &&
-    !hasRoleTrait(promoted, "leads") &&
-    (current?.takenAt ?? 0) > (last.endedAt ?? 0);
+  const hasSteppedDown = current !== null && hasLostLead(current, last.target, last);
   return hasSteppedDown || isRedirectConfirmed(record.notes, last) ? [] : listRedirectTasks(clusterId, last);
 }
 

@@ -1,5 +1,10 @@
 import { expect, it } from "vitest";
-import { listAwayLeaders, listChecklist, listChecklistSteps } from "../../../contract/logic/checklist";
+import {
+  findChecklistRun,
+  listAwayLeaders,
+  listChecklist,
+  listChecklistSteps,
+} from "../../../contract/logic/checklist";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const read = (id: string) => ({ ...buildCaseAssessment(`postgresql/${id}`, 0), takenAt: 10_000, tookMs: 0 });
@@ -70,4 +75,18 @@ it("leaves out what the old leader's absence causes", () => {
 it("is over for a server that has replicated since, and failed again", () => {
   expect(listAwayLeaders(stopped, change, [])).toEqual([member]);
   expect(listAwayLeaders(withOld(stopped, { lastLag: { bytes: 0, ms: 0, atMs: 5 } }), change, [])).toEqual([]);
+});
+
+it("ends when the new leader is probably down, but not when it is merely unread", () => {
+  const steps = [{ ...done.steps[0], promotes: member }];
+  const promotion = { ...change, target: member, steps, acts: [], needsAcknowledgement: true };
+  const suspicion = { level: "unknown", mayBeCritical: true };
+  expect(findChecklistRun(lost, [promotion])).toBe(promotion);
+  expect(findChecklistRun({ ...lost, findings: [suspicion] }, [promotion])).toBeNull();
+});
+
+it("does not say that an old leader with the start check may accept writes", () => {
+  const steps = [member, "successor"].map((one) => ({ step: { title: { facts: { member: one } } }, endedAt: 0 }));
+  const [task] = listChecklist(toInput(lost, [later("start-check", { approvedAt: 0, target: "all", steps })]));
+  expect(task.messages[1].code).toBe("incident/task.host.guarded");
 });

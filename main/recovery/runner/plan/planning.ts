@@ -11,6 +11,7 @@ import type {
   RunStep,
 } from "../../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { addDeferredFenceWarnings } from "./deferred-fence-warnings";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { getRollingProgress } from "../../../../contract/logic/rolling-progress";
 import {
@@ -244,10 +245,7 @@ export function draftRecoveryPlan(
         ...earlierRunWarnings,
         ...dependents,
         ...startObstacles,
-        ...warnings,
-        ...deferredFences.map(({ member, node }) =>
-          createWarning("recovery/warning.fence-deferred", ["data-lost eventually"], { member, node }),
-        ),
+        ...addDeferredFenceWarnings(warnings, deferredFences, runs, target),
       ],
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
       ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),

@@ -8,6 +8,7 @@ import type { Topology } from "../../../../contract/model/topology";
 import { createWarning } from "../../../../contract/model/warning";
 import { formatPlanSteps } from "../../../../main/app/cli/run-text";
 import { warnOfFailedCheck } from "../../../../main/engines/shared/safety/failed-check";
+import { addDeferredFenceWarnings } from "../../../../main/recovery/runner/plan/deferred-fence-warnings";
 import { createRunnerHarness } from "./runner-harness";
 
 const say = (text: string) => createMessage("fake/loses", { text });
@@ -26,6 +27,7 @@ it("says that a plan cannot be undone only if nothing restores the earlier state
   const plan = await createPlan();
   const steps = plan.steps.map((step) => ({ ...step, undo: { ...step.undo, isReversible: true as const } }));
   expect(listAnswers({ ...plan, traits: ["failover"] })).toEqual(["none", "ends-outage", "no"]);
+  expect(listAnswers({ ...plan, traits: ["rejoin"] })).toEqual(["none", "only-target", "no"]);
   expect(listAnswers({ ...plan, traits: ["switchover", "pauses-writes"] })).toEqual([
     "none",
     "writes-pause",
@@ -120,4 +122,23 @@ it.each([
   const run = { ...plan, state: "done", steps: steps.map((step) => ({ step })) };
   const [first] = describeMissingRollback(run, steps[0].undo.reason);
   expect(first?.code === "ui/no-undo").toBe(listAnswers(plan)[2] === "no");
+});
+
+const install = (members, state = "done") => ({
+  ...{ state, approvedAt: 1, target: "all", traits: ["start-check"] },
+  steps: members.map((member) => ({ step: { title: { facts: { member } } } })),
+});
+const removal = (target) => ({ state: "done", approvedAt: 2, target, traits: ["removes-start-check"] });
+
+it.each([
+  ["was installed", [install(["a", "b"])], false],
+  ["was removed from another server", [install(["a", "b", "c"]), removal("c")], false],
+  ["was never installed", [], true],
+  ["was removed", [install(["a", "b"]), removal("a")], true],
+  ["failed to install", [install(["a", "b"], "failed")], true],
+  ["does not know the successor", [install(["a", "c"])], true],
+])("warns of an old leader's writes at boot as the journal says: the start check %s", (_what, runs, isWarned) => {
+  const own = createWarning("postgresql/warning.starts-when-switched-on", [], { primary: "a" });
+  const codes = addDeferredFenceWarnings([own], [{ member: "a", node: "a" }], runs, "b").map(({ code }) => code);
+  expect(codes).toEqual(isWarned ? [own.code, "recovery/warning.fence-deferred"] : ["recovery/warning.fence-guarded"]);
 });
