@@ -24,7 +24,7 @@ import { RecoveryView } from "../../renderer/views/recovery/recovery-view";
 import { buildFakeEventHistory } from "../../tools/gallery/recorded-core";
 import { buildCaseAssessment, buildCaseCluster, listRecordedClusterIds } from "../../tools/gallery/recorded-fleet";
 import { JobsPage } from "../../renderer/views/workloads/jobs-page";
-import { ConsumersSection } from "../../renderer/views/workloads/topics-section";
+import { ConsumersSection } from "../../renderer/views/workloads/consumers-section";
 
 // Renders every recorded case on every tab, in the report and as an incident, and compares the statements.
 
