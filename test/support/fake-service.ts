@@ -63,6 +63,8 @@ export interface FakeStep {
   readonly wrongRole?: Readonly<Record<string, boolean>>;
   /** The step sends the command that undoes this other step, as the start of a restart does. */
   readonly reverses?: string;
+  /** The member that the step promotes. */
+  readonly promotes?: string;
   /** The member of this name is to be fenced when it returns. */
   readonly isFencedLater?: true;
   readonly effects?: readonly PlanEffect[];
@@ -120,6 +122,7 @@ export function createFakeEngine(
       changes: waits === undefined,
       ...(takesBack && { rollsBackOnFailure: takesBack }),
       ...(back.isTemporary && { isTemporary: true }),
+      ...(back.promotes !== undefined && { promotes: back.promotes }),
       ...(turnOf !== undefined && { rollingMember: turnOf }),
       ...(part !== undefined && { independentPart: part }),
       ...(wrongRole && {

@@ -20,8 +20,8 @@ export async function draftResumePlan(
   run: RunRecord,
   runs: readonly RunRecord[],
 ): Promise<PlanDraftResult> {
-  const steps = listResumableSteps(run).map(restoreStep);
-  const [first] = steps;
+  const unsent = listResumableSteps(run).map(restoreStep);
+  const [first] = unsent;
   const promotion = run.steps.findLast(({ promotes, state }) => promotes !== undefined && state === "kept");
   if (run.state === "in-doubt") return { objections: [createMessage("team/resume.in-doubt")] };
   if (first === undefined || promotion === undefined) return { objections: [createMessage("recovery/no-rest")] };
@@ -39,12 +39,23 @@ export async function draftResumePlan(
   const missing = (await observeCluster(deps, cluster)).missing(assumptions);
   if (missing !== null) return { objections: [missing] };
   const { action, traits, target, risk } = run;
+  const steps = unsent.map((step) => inheritFinality(step, promotion.step));
   return buildPlanDraft(deps, cluster, steps, verifyWithinMs, {
     ...{ action, traits, target, risk, assumptions, undoes: null, watchMs: 0 },
     warnings: [createWarning("team/resume.warning", [], { at: run.approvedAt })],
     goal: [...getRemainingGoal(run)],
     confirmation: buildConfirmation(risk, 0, cluster, "continue", target),
   });
+}
+
+/**
+ * If the promotion cannot be undone, neither can the steps after it, since that would point the replicas at the old
+ * leader. A step keeps the rollback that the runner itself sends.
+ */
+function inheritFinality(step: Step, { undo }: PlanStep): Step {
+  if (undo.kind !== "none" || step.undo.kind !== "by") return step;
+  if (step.isTemporary === true || step.rollsBackOnFailure === true) return step;
+  return { ...step, undo: { kind: "none", reason: undo.reason } };
 }
 
 function restoreStep({ step, effect }: RunStep): Step {
