@@ -132,6 +132,19 @@ describe.skipIf(why !== null)(`PostgreSQL's safety rules on the lab ${why ?? ""}
     expect(await recover("restart-server", "p3")).toBe("done");
   });
 
+  it("starts a crashed standby whose PID another process of its account has taken", async () => {
+    await connect();
+    await lab.run(
+      "p3",
+      `${signalServer("KILL")}
+      systemd-run -q -u squatter --uid postgres bash -c 'exec -a postgres-client sleep 600'
+      sed -i "1c $(systemctl show -p MainPID --value squatter)" ${data}/postmaster.pid`,
+    );
+    await console.until(has("postgresql/ServerStopped"));
+    expect(await recover("start-standby", "p3")).toBe("done");
+    await lab.run("p3", "systemctl is-active squatter && systemctl stop squatter");
+  });
+
   it("gives the writes back if the standby cannot be asked to promote", async () => {
     await connect();
     await lab.run("p2", `chmod 500 ${data}`);

@@ -16,6 +16,8 @@ export type PostmasterLiveness =
       readonly slotName: string | null;
       /** The names of the replication slots stored on this server, read from its pg_replslot directory. */
       readonly storedSlots: readonly string[];
+      /** Set if postmaster.pid names a process that is not the postmaster. */
+      readonly isPidReused?: true;
     })
   | (DataDirectoryState & {
       readonly kind: "running";
@@ -114,7 +116,7 @@ else read -r pid <"$d/postmaster.pid"; name=; line=; [ -r "/proc/$pid/comm" ] &&
 case \${line##*")"} in " Z"*|" X"*) name= ;; esac
 if [ -z "$name" ]; then none stale
 elif [ "/proc/$pid/cwd" -ef "$d" ] || { [ "$name" = postgres ] && [ ! -e "/proc/$pid/cwd/." ]; }; then read -r line <"/proc/$pid/stat"; echo "running $line"; signal
-else none stale; fi; fi
+else none stale; echo reused; fi; fi
 [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
 [ ! -e "$d/promote" ] || echo promote
 [ -z "$version" ] || echo "version $version"
@@ -132,7 +134,7 @@ ${uptimeScript}`;
  * uptime 812.90 1603.12
  * first 1 (systemd) S 0 1 1 0 -1 4194560 …
  * ```
- * The first line can also be `absent` (no pid file or no postmaster), `stale` (the PID has exited or was reused) or
+ * The first line can also be `absent` (no pid file or no postmaster), `stale` (the PID has exited, or is `reused`) or
  * `closed` (permission denied). `standby` appears if standby.signal exists. A stopped server also lists the slot that
  * it is configured to use (`slot`) and the slots stored on it (`keeps`):
  * ```
@@ -160,7 +162,8 @@ export function parseLiveness(text: string): PostmasterLiveness {
   if (line === "absent" || line === "stale") {
     const slotName = rest.map((one) => /^slot\s+'?([a-z0-9_]*)'?/.exec(one)?.[1]).find((name) => name !== undefined);
     const storedSlots = rest.filter((one) => one.startsWith("keeps ")).map((one) => one.slice("keeps ".length));
-    return { kind: "not-running", ...onDisk, slotName: slotName ?? null, storedSlots };
+    const reuse = rest.includes("reused") && { isPidReused: true as const };
+    return { kind: "not-running", ...onDisk, ...reuse, slotName: slotName ?? null, storedSlots };
   }
   if (line === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const found = /^running (\d+) \(.*\) (\w) /.exec(line);

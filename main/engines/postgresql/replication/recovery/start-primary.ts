@@ -25,6 +25,7 @@ import { planSyncReplicationCheck } from "./synchronous";
 import { assessOtherManagers } from "./other-managers";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import { planStalePidFileRemoval } from "./stale-pid-file";
 
 /**
  * How long to wait for a restarted primary to finish crash recovery. The wait is limited because it prevents the
@@ -72,6 +73,7 @@ export const startPrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
       assessOtherManagers(snapshot),
       {
         steps: [
+          ...planStalePidFileRemoval(target),
           buildStartStep(
             target,
             "primary",

@@ -10,6 +10,7 @@ import { listStartBlockers } from "./rejoining/join-context";
 import { checks, conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildStartStep } from "./steps";
 import { defineMemberAction } from "../../../shared/plans/member-action";
+import { planStalePidFileRemoval } from "./stale-pid-file";
 
 /**
  * Starts a stopped standby without changing its settings. This is safe even after a failover, because a server
@@ -38,6 +39,7 @@ export const startStandby = defineMemberAction<PostgresClusterSnapshot, Postgres
     const isStandby = [conditions.standby(target.member)];
     return {
       steps: [
+        ...planStalePidFileRemoval(target),
         buildStartStep(
           target,
           { upstream: findSolePrimary(snapshot) },

@@ -16,6 +16,7 @@ import { addPrerequisites } from "../../../../shared/control/prerequisites";
 import { listDivergenceBlockers, listDivergencePrerequisites, listDivergenceWarnings } from "./divergence";
 import { emptyRecoveryPlan } from "../../../../shared/process/member-process";
 import { checkSameSystemId } from "../../model/history/system-identifiers";
+import { planStalePidFileRemoval } from "../stale-pid-file";
 
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
@@ -48,6 +49,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
     const { primary, target, upstream, slot, joined } = joinContext;
     return {
       steps: [
+        ...planStalePidFileRemoval(target),
         ...planCreateSlotIfNeeded(primary, slot),
         buildConfigureStandbyStep(target, upstream, slot),
         // Remove the recovery.conf that Evenkeel wrote to keep the server from starting as a second primary. This is

@@ -34,6 +34,7 @@ import {
 } from "../steps";
 import { emptyRecoveryPlan } from "../../../../shared/process/member-process";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../../api/plan-parts";
+import { planStalePidFileRemoval } from "../stale-pid-file";
 
 /**
  * The first version (PostgreSQL 15) in which pg_rewind has `--config-file`. Older versions cannot find a configuration
@@ -102,6 +103,7 @@ function createResyncAction(
       return mergePartialRecoveryPlans(stateEffect("possible-loss", loss), {
         steps: [
           ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
+          ...(isRewind ? planStalePidFileRemoval(target) : []),
           ...planCreateSlotIfNeeded(primary, slot),
           // Run a checkpoint on the primary before pg_rewind. Without one after a promotion, pg_rewind 13 to 15 sees
           // the old timeline on both servers and wrongly reports that no rewind is required.
