@@ -53,10 +53,11 @@ async function loadPostgresql(lab: Lab, scale: number): Promise<void> {
   const hosts = lab.hosts.map(({ name }) => name);
   await prepareHosts(lab, hosts, 8 * sessionCount);
   const bin = "runuser -u postgres -- /usr/lib/postgresql/15/bin";
+  // pgbench counts a sleep in 32 bits of microseconds, and spins if that overflows.
   await lab.run(
     "p1",
     `cd /; seq ${usualSize.tables * scale} | sed 's/.*/CREATE TABLE t& (id int);/' | ${bin}/psql -q -v ON_ERROR_STOP=1
-echo '\\sleep 3600 s' >/tmp/idle.sql
+echo '\\sleep 600 s' >/tmp/idle.sql
 systemd-run -q ${bin}/pgbench -n -c ${sessionCount} -T 7200 -f /tmp/idle.sql postgres`,
   );
 }

@@ -18,14 +18,18 @@ export async function benchPages(site: Site, times: number): Promise<void> {
   try {
     await page.waitForTimeout(settleMs);
     const sidebar = page.getByRole("navigation").first();
+    const openFleet = () => open("Fleet", sidebar.getByRole("button", { name: "Fleet" }).first());
     for (let round = 0; round < times; round += 1) {
-      for (const name of ["Hosts", "Readiness", "Incidents", "App settings", "Fleet"])
-        await open(name, sidebar.getByRole("button", { name }).first());
       await open("A cluster", sidebar.getByText(site.clusters[0].name, { exact: true }).first());
       const tabs = await page.getByRole("tab").all();
       for (const tab of [...tabs.slice(1), tabs[0]]) await open(await readFirstLine(tab), tab);
       await openPlan(page, open);
+      await openFleet();
     }
+    // Readiness comes after the cluster's pages, because it starts a check that keeps the hosts busy.
+    for (let round = 0; round < times; round += 1)
+      for (const name of ["Hosts", "Incidents", "App settings", "Readiness"])
+        await open(name, sidebar.getByRole("button", { name }).first());
   } finally {
     await app.close();
     endDisplay?.();
