@@ -15,33 +15,22 @@ import { BackendNotice } from "./views/settings/server-settings";
 import { NeedsRole } from "./components/needs-role";
 import { useTerminalTabs } from "./terminal/tabs";
 import { useTaskState } from "./views/tasks/open-task";
+import { loadLater } from "./components/load-later";
 
 // Views that the start page does not need are loaded on demand.
-const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file) => ({ default: file.ClusterView })));
-const LazyHistoricalFleet = lazy(() =>
-  import("./views/history/historical-fleet-view").then((file) => ({ default: file.HistoricalFleetView })),
+const ClusterView = loadLater(async () => (await import("./views/cluster/cluster-view")).ClusterView);
+const LazyHistoricalFleet = loadLater(
+  async () => (await import("./views/history/historical-fleet-view")).HistoricalFleetView,
 );
-const IncidentsView = lazy(() =>
-  import("./views/incidents/incidents-view").then((file) => ({ default: file.IncidentsView })),
-);
-const IncidentView = lazy(() =>
-  import("./views/incidents/incident-view").then((file) => ({ default: file.IncidentView })),
-);
-const PatchView = lazy(() => import("./views/patch/patch-view").then((file) => ({ default: file.PatchView })));
-const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
-const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
-const PlatformView = lazy(() =>
-  import("./views/platform/platform-view").then((file) => ({ default: file.PlatformView })),
-);
-const ReadinessView = lazy(() =>
-  import("./views/readiness/readiness-view").then((file) => ({ default: file.ReadinessView })),
-);
-const SettingsView = lazy(() =>
-  import("./views/settings/settings-view").then((file) => ({ default: file.SettingsView })),
-);
-const TaskDialogView = lazy(() =>
-  import("./views/tasks/task-dialog").then((file) => ({ default: file.TaskDialogView })),
-);
+const IncidentsView = loadLater(async () => (await import("./views/incidents/incidents-view")).IncidentsView);
+const IncidentView = loadLater(async () => (await import("./views/incidents/incident-view")).IncidentView);
+const PatchView = loadLater(async () => (await import("./views/patch/patch-view")).PatchView);
+const HostView = loadLater(async () => (await import("./views/hosts/host-view")).HostView);
+const HostsView = loadLater(async () => (await import("./views/hosts/hosts-view")).HostsView);
+const PlatformView = loadLater(async () => (await import("./views/platform/platform-view")).PlatformView);
+const ReadinessView = loadLater(async () => (await import("./views/readiness/readiness-view")).ReadinessView);
+const SettingsView = loadLater(async () => (await import("./views/settings/settings-view")).SettingsView);
+const TaskDialogView = loadLater(async () => (await import("./views/tasks/task-dialog")).TaskDialogView);
 const TerminalPanel = lazy(() => import("./terminal/terminal-panel").then((file) => ({ default: file.TerminalPanel })));
 
 export function App(): ReactElement {

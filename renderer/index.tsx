@@ -1,4 +1,5 @@
 import "./draw";
+import { loadWhenIdle } from "./components/load-later";
 import { startVisitTracking } from "./state/last-visit";
 import { followServerLink } from "./state/server-link";
 import { initializeStore, startSavingClusterStates } from "./state/store";
@@ -7,5 +8,6 @@ import { closeSessionsOfEarlierPage } from "./terminal/tabs";
 startVisitTracking();
 startSavingClusterStates();
 closeSessionsOfEarlierPage();
-void initializeStore();
+// The first rows get the processors first.
+void initializeStore().then(() => setTimeout(() => void loadWhenIdle(), 2_000));
 void followServerLink();

@@ -1,4 +1,4 @@
-import { lazy, memo, Suspense, useState, type ReactElement } from "react";
+import { memo, Suspense, useState, type ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { useTranslator } from "../i18n/translator";
@@ -10,8 +10,9 @@ import { navigate } from "../state/store";
 import type { ChartSpec } from "./series-model";
 import { useOpenLogs } from "./shared";
 import { useChartSpecs } from "./use-chart-specs";
+import { loadLater } from "../components/load-later";
 
-const TimeChart = lazy(() => import("./time-chart").then((file) => ({ default: file.TimeChart })));
+const TimeChart = loadLater(async () => (await import("./time-chart")).TimeChart);
 const height = 150;
 
 interface MetricCardProps {

@@ -1,4 +1,4 @@
-import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
+import { Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/model/balance";
 import { computeImbalanceThresholds } from "../../../contract/logic/balance-limits";
@@ -33,8 +33,9 @@ import { QueueUsageCard } from "./queue-usage";
 import { DataTransferProgress } from "./running-moves";
 import { ServerLoads, ServerName } from "./server-loads";
 import { navigate } from "../../state/store";
+import { loadLater } from "../../components/load-later";
 
-const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
+const BalanceChart = loadLater(async () => (await import("./balance-chart")).BalanceChart);
 const maxListed = 10;
 
 /**

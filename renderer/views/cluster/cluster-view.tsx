@@ -1,6 +1,6 @@
 import { ActionIcon, Button, Menu, Tabs } from "@mantine/core";
 import { IconChevronDown, IconRefresh } from "@tabler/icons-react";
-import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
+import { memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { environments } from "../../../contract/model/choices";
 import { isActivityFinding } from "../../../contract/logic/activity-text";
@@ -35,30 +35,21 @@ import { PeriodPicker } from "./period-picker";
 import { NeedsRole } from "../../components/needs-role";
 import { ReadOnlyTag } from "../../components/read-only-tag";
 import { TerminalMenu } from "../../terminal/terminal-buttons";
+import { loadLater } from "../../components/load-later";
 
-const BalancePage = lazy(() => import("../balance/balance-page").then((file) => ({ default: file.BalancePage })));
-const ConsistencyPage = lazy(() =>
-  import("../consistency/consistency-page").then((file) => ({ default: file.ConsistencyPage })),
-);
-const ActivityPage = lazy(() => import("../activity/activity-page").then((file) => ({ default: file.ActivityPage })));
-const JobsPage = lazy(() => import("../workloads/jobs-page").then((file) => ({ default: file.JobsPage })));
-const ConsumersSection = lazy(() =>
-  import("../workloads/consumers-section").then((file) => ({ default: file.ConsumersSection })),
-);
-const MetricsSection = lazy(() =>
-  import("../metrics/metrics-section").then((file) => ({ default: file.MetricsSection })),
-);
-const BackupsPage = lazy(() => import("../backups/backups-page").then((file) => ({ default: file.BackupsPage })));
-const ServerSettingsPage = lazy(() =>
-  import("../server-settings/settings-page").then((file) => ({ default: file.ServerSettingsPage })),
-);
-const LogsView = lazy(() => import("../logs/logs-view").then((file) => ({ default: file.LogsView })));
-const RecoveryView = lazy(() => import("../recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
-const LazyHistoryTimeBar = lazy(() =>
-  import("../history/history-time-bar").then((file) => ({ default: file.HistoryTimeBar })),
-);
-const LazyHistoricalCluster = lazy(() =>
-  import("../history/historical-cluster-view").then((file) => ({ default: file.HistoricalClusterView })),
+const BalancePage = loadLater(async () => (await import("../balance/balance-page")).BalancePage);
+const ConsistencyPage = loadLater(async () => (await import("../consistency/consistency-page")).ConsistencyPage);
+const ActivityPage = loadLater(async () => (await import("../activity/activity-page")).ActivityPage);
+const JobsPage = loadLater(async () => (await import("../workloads/jobs-page")).JobsPage);
+const ConsumersSection = loadLater(async () => (await import("../workloads/consumers-section")).ConsumersSection);
+const MetricsSection = loadLater(async () => (await import("../metrics/metrics-section")).MetricsSection);
+const BackupsPage = loadLater(async () => (await import("../backups/backups-page")).BackupsPage);
+const ServerSettingsPage = loadLater(async () => (await import("../server-settings/settings-page")).ServerSettingsPage);
+const LogsView = loadLater(async () => (await import("../logs/logs-view")).LogsView);
+const RecoveryView = loadLater(async () => (await import("../recovery/recovery-view")).RecoveryView);
+const LazyHistoryTimeBar = loadLater(async () => (await import("../history/history-time-bar")).HistoryTimeBar);
+const LazyHistoricalCluster = loadLater(
+  async () => (await import("../history/historical-cluster-view")).HistoricalClusterView,
 );
 
 interface ClusterViewProps {
