@@ -29,7 +29,7 @@ function listCommands({ clusters: [cluster] }: Site, directory: string): readonl
     ...reads.map((command) => [command, cluster.name]),
     ["report", cluster.name, "--since", "30d", "--out", join(directory, "report.html")],
     ["may-stop", hosts[0]],
-    ["switchover", cluster.name, "--dry-run"],
+    ["switchover", cluster.name, hosts.at(-1), "--dry-run"],
     ["patch", ...hosts, "--command", "true", "--dry-run"],
   ];
 }
