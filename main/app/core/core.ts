@@ -244,6 +244,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     monitor,
     readiness,
     runner,
+    trust,
     startChecks,
   });
   for (const cluster of inventory.read()) fleet.startPolling(cluster);

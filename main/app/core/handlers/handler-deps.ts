@@ -19,6 +19,7 @@ import type { CoreContext } from "../context";
 import type { HostWork } from "../start-host-work";
 import type { Rehearsals } from "../../../operations/rehearsal/start";
 import type { CopyTracker } from "../../../operations/restore/tracker";
+import type { PollFreshnessChecker } from "../../../recovery/runner/execute/freshness";
 
 /** Everything that the core has started. */
 export interface HandlerDeps extends Services, CoreContext, ConnectionsAndCredentials, HostWork {
@@ -38,4 +39,5 @@ export interface HandlerDeps extends Services, CoreContext, ConnectionsAndCreden
   readonly fences: PendingFencingWatcher;
   readonly startChecks: StartCheckTracker;
   readonly byItself: AutoRecoveryScheduler;
+  readonly trust: PollFreshnessChecker;
 }

@@ -27,6 +27,18 @@ export function createRecoveryHandlers(
       deps.operations.refuseWhileBusy([getCluster(response.plan.clusterId)]);
   }
 
+  /** The runner refuses to plan from readings that are older than a stall or a sleep, so the cluster is polled first. */
+  async function prepareToPlan(clusterId: string | undefined): Promise<void> {
+    deps.fleet.syncLogins();
+    if (clusterId !== undefined && deps.trust.explainStaleness(clusterId) !== null)
+      await deps.monitor.refresh(clusterId);
+  }
+
+  function findClusterOfRun(runId: string): string | undefined {
+    const runs = deps.inventory.read().flatMap(({ clusterId }) => deps.runner.runs(clusterId));
+    return runs.find((run) => run.runId === runId)?.clusterId;
+  }
+
   return {
     "preflight:run": ({ clusterId, skipsOutages = false }) => {
       deps.fleet.syncLogins();
@@ -46,7 +58,7 @@ export function createRecoveryHandlers(
     "recovery:plan": async ({ clusterId, action, target, options }) => {
       const [password] = listRequestedCommands({ options }).flatMap((one) => findCommandPassword(one) ?? []);
       if (password !== undefined) return { state: "refused", objections: [password] };
-      deps.fleet.syncLogins();
+      await prepareToPlan(clusterId);
       const traits = deps.getEngineForCluster(getCluster(clusterId)).listRecoveryTraits(action);
       const usesPlannedStop = traits.includes("resumes-jobs") && !options?.["savepoints"];
       const chosen = usesPlannedStop ? buildResumeOptions(deps.plannedStops.find(clusterId)) : options;
@@ -58,13 +70,13 @@ export function createRecoveryHandlers(
       return addBackupsToPlan(deps, addJobWarnings(deps, addDependencyWarning(deps, response)));
     },
     "recovery:plan-rest": async ({ runId }) => {
-      deps.fleet.syncLogins();
+      await prepareToPlan(findClusterOfRun(runId));
       const response = await deps.runner.planRest(runId);
       refuseBesideOperation(response);
       return addBackupsToPlan(deps, response);
     },
     "recovery:plan-undo": async ({ runId }) => {
-      deps.fleet.syncLogins();
+      await prepareToPlan(findClusterOfRun(runId));
       return addBackupsToPlan(deps, await deps.runner.planUndo(runId));
     },
     "recovery:approve": ({ planId, fingerprint, typed, reason }) =>
