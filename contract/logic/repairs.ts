@@ -23,7 +23,7 @@ export function listRepairs({ findings, recoveries }: Pick<Assessment, "findings
         member,
         peers,
       });
-      const repair = { member: String(member), plan: null };
+      const repair = { member, plan: null };
       if (odd === "leader") return { ...repair, advice: [basis] };
       const [best] = listSuggestedActions(finding, findings, recoveries);
       if (best === undefined) return { ...repair, advice: [basis, createMessage("verify/repair.no-plan")] };

@@ -71,7 +71,9 @@ type FindingWith<Code, Part extends string> = Code extends `${string}.${string}.
       : never
     : never;
 type NameOf<Code extends string> = Code extends `${string}/${infer Name}` ? Name : Code;
-type FindingUnder<Prefix extends string> = FindingOf<Extract<MessageCode, `${Prefix}/${string}`>>;
+/** Computed once, before any prefix is applied. Filtering all messages for each prefix exceeds the type checker's limit. */
+type AnyFinding = FindingOf<MessageCode>;
+type FindingUnder<Prefix extends string> = Extract<AnyFinding, `${Prefix}/${string}`>;
 
 /** The findings that belong to no engine. */
 export type CommonFinding = FindingUnder<

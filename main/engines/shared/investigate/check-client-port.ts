@@ -18,7 +18,7 @@ export const checkClientPort: Check<unknown> = (inquiry) =>
     // Without the host's name, this cause is the same for all servers behind one firewall.
     if (listeners.value === "all") return { causes: [createCause("access/listens-on-all", { member, node, port })] };
     if (listeners.value !== "loopback") return { causes: [createCause(`access/listens-on-${listeners.value}`, facts)] };
-    const resolved = await inquiry.read(node, createNameProbe(String(host)));
+    const resolved = await inquiry.read(node, createNameProbe(host));
     const address = resolved.kind === "value" ? (resolved.value ?? "") : "";
     const code = isLoopback(address) ? "access/name-is-loopback" : "investigate/master.on-loopback";
     return { causes: [createCause(code, { ...facts, address }, { origin: member })] };

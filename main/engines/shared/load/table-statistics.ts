@@ -86,7 +86,7 @@ export function checkStatistics<S>(reader: StatisticsReader<S>): Check<S> {
     if (server === undefined || likelyCause !== "assess/cause.slower-work") return {};
     const tables = await readOnce(reader, inquiry, server, (probe) => inquiry.read(server.node, probe));
     if (tables === null || "code" in tables) return {};
-    const stale = listStaleTables(tables, String(writtenTables).split(" "));
+    const stale = listStaleTables(tables, writtenTables.split(" "));
     if (stale.length === 0) return {};
     const commands = stale.map(({ command }) => ({ node: server.node, place: "client" as const, text: command }));
     const facts = { tables: stale.map(({ name }) => name).join(", ") };

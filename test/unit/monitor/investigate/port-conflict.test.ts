@@ -30,7 +30,7 @@ const redisLog = (port, error = "Address already in use") =>
 async function findCauses(engine, log, respond) {
   const world = { servers: [createServer("a")], logs: { a: log }, respond };
   const inquiry = createInquiry(engine, { subject: { kind: "member", member: "a" } }, world);
-  const { causes = [] } = await checkPortConflict(engine.id)(inquiry);
+  const { causes } = await checkPortConflict(engine.id)(inquiry);
   return causes.map(({ message }) => ({ name: message.code.split("/cause.")[1], ...message.facts }));
 }
 
@@ -142,7 +142,7 @@ it.each([
     const respond = ({ command }) => (command?.argv.at(-1) === "18EB" ? nginx : undefined);
     const logs = { a: logged === "nothing" ? "" : redisLog(6379) };
     const inquiry = createInquiry(redis, doubt, { servers: [server], logs, respond });
-    const { causes = [] } = await examineAfter(inquiry, {});
+    const { causes } = await examineAfter(inquiry, {});
     expect(causes.map((one) => [one.message.code, isProved(one)])).toEqual(expected);
   },
 );

@@ -11,8 +11,10 @@ describe("a call that waits for another call's login", () => {
     const sessions = createSqlSessionCache(() => undefined, { take: () => typed.promise });
     const call = (deadlineMs) =>
       sessions
-        .run({ key: "db" }, { service: "PostgreSQL", node: "db-1", deadlineMs, open }, async () => [{ n: "1" }])
-        .catch((error) => error.kind);
+        .run({ key: "db" }, { service: "PostgreSQL", node: "db-1", deadlineMs, open }, () =>
+          Promise.resolve([{ n: "1" }]),
+        )
+        .catch((error: unknown) => error.kind);
     const outcomes = {};
     void call(15_000).then((outcome) => (outcomes.patient = outcome));
     void call(4_000).then((outcome) => (outcomes.poll = outcome));

@@ -3,7 +3,9 @@ import { shareReads } from "../../../../main/remote/ssh/shared-reads";
 
 it("sends a command to a host once for each check, and keeps hosts, accounts and input apart", async () => {
   const sent = [];
-  const pool = { node: (node) => ({ node, run: async (command) => ({ stdout: String(sent.push([node, command])) }) }) };
+  const pool = {
+    node: (node) => ({ node, run: (command) => Promise.resolve({ stdout: String(sent.push([node, command])) }) }),
+  };
   const run = async (answers, node, more = {}) =>
     (
       await shareReads(pool, answers)
