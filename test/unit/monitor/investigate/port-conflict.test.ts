@@ -30,7 +30,7 @@ const redisLog = (port, error = "Address already in use") =>
 async function findCauses(engine, log, respond) {
   const world = { servers: [createServer("a")], logs: { a: log }, respond };
   const inquiry = createInquiry(engine, { subject: { kind: "member", member: "a" } }, world);
-  const { causes } = await checkPortConflict(engine.id)(inquiry);
+  const { causes = [] } = await checkPortConflict(engine.id)(inquiry);
   return causes.map(({ message }) => ({ name: message.code.split("/cause.")[1], ...message.facts }));
 }
 
