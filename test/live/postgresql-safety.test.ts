@@ -134,10 +134,13 @@ describe.skipIf(why !== null)(`PostgreSQL's safety rules on the lab ${why ?? ""}
 
   it("starts a crashed standby whose PID another process of its account has taken", async () => {
     await connect();
+    // When systemd stops the failed unit, pg_ctlcluster removes the file. After a power cut it would still be there.
     await lab.run(
       "p3",
-      `${signalServer("KILL")}
+      `cp -p ${data}/postmaster.pid /var/tmp/postmaster.pid; ${signalServer("KILL")}
+      until systemctl is-failed -q ${unit}; do sleep 0.2; done
       systemd-run -q -u squatter --uid postgres bash -c 'exec -a postgres-client sleep 600'
+      cp -p /var/tmp/postmaster.pid ${data}/postmaster.pid
       sed -i "1c $(systemctl show -p MainPID --value squatter)" ${data}/postmaster.pid`,
     );
     await console.until(has("postgresql/ServerStopped"));
