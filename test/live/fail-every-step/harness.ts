@@ -315,10 +315,19 @@ async function runFirstPossible(app: LabConsole, advice: readonly Advice[]): Pro
   for (const { action, target } of advice) {
     const answer = await app.plan(action, target);
     if (answer.state === "refused") continue;
-    console.info(`  advice: ${describeRun(await app.ended(await app.approve(answer)))}`);
+    const runId = await approveIfStillNeeded(app, answer);
+    console.info(`  advice: ${runId === null ? `${target} needed no ${action}` : describeRun(await app.ended(runId))}`);
     return true;
   }
   return false;
+}
+
+/** A standby retries its connection every few seconds. If it succeeds after the plan was made, the approval is refused. */
+function approveIfStillNeeded(app: LabConsole, answer): Promise<string | null> {
+  return app.approve(answer).catch((error: unknown) => {
+    if (!String(error).includes("recovery/target-unknown")) throw error;
+    return null;
+  });
 }
 
 function describeRun({ action, target, state, verdict, steps, approvedAt, endedAt }: RunRecord): string {
