@@ -35,7 +35,7 @@ test(
   () =>
     withPractice({ action: "postgresql/switchover" }, async (page) => {
       await page.getByRole("tab", { name: "Health" }).click();
-      await expect(page.getByText(/^The failover candidate (?:currently has no|is up to)/)).toBeVisible(patient);
+      await expect(page.getByText(/^The failover candidate (?:has received|is up to)/)).toBeVisible(patient);
       await saveScreenshot(page, "readiness");
       await openPage(page, "Servers");
       await page.getByRole("button", { name: "Maintenance of p1" }).click();
