@@ -64,8 +64,7 @@ describe.skipIf(why !== null)(
         [{ jar: "other.jar" }, /No JobManager has a jar named other\.jar/],
         [{ jar: "/opt/none.jar" }, /\/opt\/none\.jar does not exist on/],
         [{ jar: "count.jar", entryClass: "Missing" }, /could not build a job from this jar.*Missing/],
-        // What follows "value:" in a job's exception may be a record, so it is removed.
-        [{ jar: "count.jar", arguments: "--wrong '$(id) a,b'" }, /unknown option or missing value: \[removed\]/],
+        [{ jar: "count.jar", arguments: "--wrong '$(id) a,b'" }, /unknown option or missing value: --wrong/],
         [{ jar: "count.jar", arguments: "--uid other" }, /does not build the same job as count/],
         [{ jar: "count.jar", parallelism: 5 }, /needs 5 slots, but the TaskManagers would have 4 slots/],
         [{ jar: "count.jar", parallelism: 129 }, /maximum parallelism of 128/],
