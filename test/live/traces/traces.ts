@@ -7,7 +7,7 @@ import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 
 /** These follow the load of the machine that runs the lab. */
 const machinePattern =
-  /pause in JVM|fsync-ing|took too long|slow fdatasync|heartbeat on time|\[gc\]|overhead, spent|Took \d+ms to send/;
+  /pause in JVM|fsync-ing|took too long|slow fdatasync|heartbeat on time|likely overloaded|\[gc\]|overhead, spent|Took \d+ms to send/;
 /** The first polls of `watch` test the ports and take the fingerprints. */
 const watchMs = 8_000;
 
