@@ -6,7 +6,8 @@ export function canIsolateMachine(): boolean {
 
 /**
  * Prefixes a test that logs in to this machine, so that several can run at once. They would otherwise discover each
- * other's servers, take each other's leases and edit the same accounts. `directory` gets the test's /var/tmp and /etc.
+ * other's servers and shared memory, take each other's leases and edit the same accounts. `directory` gets the test's
+ * /var/tmp and /etc.
  */
 export function isolateMachine(
   command: readonly [string, ...string[]],
@@ -14,5 +15,5 @@ export function isolateMachine(
 ): readonly [string, ...string[]] {
   if (!canIsolateMachine()) return command;
   const script = join(import.meta.dirname, "own-machine.sh");
-  return ["unshare", "--mount", "--pid", "--kill-child", "--mount-proc", "sh", script, directory, ...command];
+  return ["unshare", "--mount", "--ipc", "--pid", "--kill-child", "--mount-proc", "sh", script, directory, ...command];
 }
