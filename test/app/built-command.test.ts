@@ -67,8 +67,15 @@ it("mcp loads its SDK, prints nothing unasked, and ends with its input", () => {
   expect(run("mcp")).toEqual({ status: 0, stdout: "", parts: Object.keys(markers) });
 });
 
-it.each([[["--help"]], [["list", "--data", directory]]])("%j loads the commands, but no core", (args) => {
-  expect(run(...args)).toMatchObject({ status: 0, parts: ["other commands", "request schemas", "report schemas"] });
+it.each([[["--help"]], [["list", "--data", directory]]])("%j loads no other command and no core", (args) => {
+  expect(run(...args)).toMatchObject({ status: 0, parts: [] });
+});
+
+it("mcp has loaded every chunk that a core can need", () => {
+  run("thresholds", "--data", directory);
+  const needed = listLoadedChunks();
+  run("mcp");
+  expect(listLoadedChunks()).toEqual(expect.arrayContaining(needed));
 });
 
 it("a core that may run for long has loaded every chunk that it can need", () => {

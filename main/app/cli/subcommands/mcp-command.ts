@@ -12,6 +12,9 @@ export const mcpCommand: StandaloneCommand = {
     const [{ serveMcp }, { loadAllParts }] = await Promise.all([
       import("../mcp/mcp-server"),
       import("../../core/load-parts"),
+      import("../run-with-core"),
+      import("../open-core"),
+      import("../start-core"),
     ]);
     await loadAllParts();
     return serveMcp(output, options);
