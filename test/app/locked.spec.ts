@@ -87,7 +87,7 @@ test("injected content has no effect: scripts, eval, remote images, forms, frame
     put(`<img src="x:y" onerror="document.title='ran'"><img src="https://example.org/x.png">`);
     put(`<iframe src="https://example.org"></iframe><object data="https://example.org"></object>`);
     put(`<form action="https://example.org"><button></button></form><base href="https://example.org/">`);
-    document.querySelector("form button")?.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+    document.querySelector("form[action] button")?.dispatchEvent(new MouseEvent("click", { bubbles: true }));
     // The debugger allows eval in code that it runs directly, but not in code that runs later.
     const evaluated = await new Promise<string>((resolve) =>
       setTimeout(() => {
