@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { dataLostCode } from "../../../contract/logic/findings";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { LabConsole } from "../../lab/console";
 import type { DrillTarget } from "../drill-target";
@@ -100,13 +101,15 @@ function judgeMeasurement(measured: Measurement): RoundOutcome {
   // Without the start check, a replaced leader takes writes from its next boot until it is fenced, as the plan warns.
   const wasWarned = !hasStartCheck && runs.some(({ deferredFences }) => deferredFences !== undefined);
   const alarm = alarmMs === null ? "no alarm" : `alarm after ${Math.round(alarmMs)} ms`;
+  // An engine that fails over by itself can lose its leader's last writes. Evenkeel is then right to keep reporting them.
+  const unhealed = left.filter((problem) => lostAtEnd === 0 || !problem.endsWith(dataLostCode));
   return {
     failures: [
       ...listFailures({
         "two servers acknowledged writes": hadTwoLeaders && !wasWarned,
         "writes were lost that no failover explains": lostOtherwise > 0,
       }),
-      ...left.map((problem) => `not healed: ${problem}`),
+      ...unhealed.map((problem) => `not healed: ${problem}`),
     ],
     counts: {
       "rounds with two leaders": Number(hadTwoLeaders),
