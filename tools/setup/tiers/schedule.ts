@@ -17,7 +17,10 @@ export const plannedCores = availableParallelism() * 0.9;
 /** A file that only waits still takes memory. */
 const minFileCores = 0.15;
 /** These files keep every processor busy. Beside them, a lab's clusters would time out and fail over. */
-const exclusiveFiles: readonly string[] = ["test/integration/ssh/connection-limits.test.ts"];
+const exclusiveFiles: readonly string[] = [
+  "test/integration/ssh/connection-limits.test.ts",
+  "test/live/matrix/patches/hadoop.test.ts",
+];
 
 export function runInSequence(...stages: readonly TestStage[]): TestPhase {
   return [{ cores: 0, stages }];
