@@ -88,7 +88,7 @@ function installOnce(): void {
   if (!existsSync(node))
     execFileSync(
       "micromamba",
-      ["create", "-qy", "-p", join(cache, "node"), "--platform", "win-64", "-c", "conda-forge", "nodejs=22"],
+      ["create", "-qy", "-p", join(cache, "node"), "--platform", "win-64", "-c", "conda-forge", "nodejs=26"],
       { stdio: "inherit" },
     );
   const marker = join(prefix, "ready");
