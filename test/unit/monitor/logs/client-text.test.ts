@@ -65,8 +65,10 @@ describe("a pattern", () => {
     const values = fc.constantFrom("Zx9Q", "zxq", "4111 1111", "zxq@mail.example", "张三");
     const around = fc.array(fc.tuple(words, signs), { maxLength: 4 }).map((parts) => parts.flat().join(""));
     const property = fc.property(around, values, around, (before, value, after) => {
-      // These introduce the name of an account or an index, or begin it.
-      fc.pre(!/(?:user=['"]?|for (?:user|key)(?::? |=)[['"]?)(?:[a-z]*[-_])*$/i.test(before));
+      // These introduce the name of an account or an index.
+      fc.pre(!/user=['"]?$|for (?:user|key)(?::? |=)[['"]?$/.test(before));
+      // The value would be the end of such a name, as in `user=card_Zx9Q`.
+      fc.pre(!/(?:user=|for (?:user|key)(?:=|:? \[))(?:[a-z]*[-_])+$/i.test(before));
       expect(toTextPattern(`${before}${value} ${after}`)).not.toMatch(/zx|4111|张/i);
     });
     await fc.assert(property, { numRuns: 2_000 });
