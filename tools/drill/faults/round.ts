@@ -101,8 +101,10 @@ function judgeMeasurement(measured: Measurement): RoundOutcome {
   // Without the start check, a replaced leader takes writes from its next boot until it is fenced, as the plan warns.
   const wasWarned = !hasStartCheck && runs.some(({ deferredFences }) => deferredFences !== undefined);
   const alarm = alarmMs === null ? "no alarm" : `alarm after ${Math.round(alarmMs)} ms`;
-  // An engine that fails over by itself can lose its leader's last writes. Evenkeel is then right to keep reporting them.
-  const unhealed = left.filter((problem) => lostAtEnd === 0 || !problem.endsWith(dataLostCode));
+  // An engine's own failover can lose the leader's last writes, and Evenkeel is right to keep reporting that loss.
+  // After a failover by Evenkeel, the reported loss must match the run's count, which `healCluster` checks.
+  const hasEngineLostWrites = lostAtEnd > 0 && runs.every(({ handover }) => handover === undefined);
+  const unhealed = left.filter((problem) => !(hasEngineLostWrites && problem.endsWith(dataLostCode)));
   return {
     failures: [
       ...listFailures({
