@@ -36,6 +36,8 @@ function offeredWithout(...args: Parameters<typeof listBlockersWithout>): readon
 }
 
 it.each([
+  // A follower's member list shows the removal, even if its leader does not answer.
+  ["etcd", "member-removed", "e1", "status", "restart-member", "e2"],
   // The unread node may hold the last replica of the slots that would be abandoned.
   ["redis-cluster", "master-killed", "r5", "nodes", "give-up-lost-slots", "r1"],
   ["redis-cluster", "master-killed", "r5", "", "give-up-lost-slots", "r1"],

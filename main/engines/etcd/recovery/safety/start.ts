@@ -7,6 +7,7 @@ import {
   getQuorumSize,
   isMemberRemoved,
   listInSyncVoters,
+  listRespondingMembers,
   listVotingMembers,
   type EtcdMember,
   type EtcdSnapshot,
@@ -66,9 +67,13 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
   };
 }
 
-/** Without a leader, the member list may be that of a member that has missed a change. */
+/** A member without a leader may have missed a change, so the list counts only if a member that answers has a leader. */
+function isMemberListCurrent(snapshot: EtcdSnapshot): boolean {
+  return listRespondingMembers(snapshot).some(({ memberState }) => memberState.kind !== "leaderless");
+}
+
 export function checkStillMember(snapshot: EtcdSnapshot, target: EtcdMember): Message | null {
-  if (findEtcdLeader(snapshot) === null || !isMemberRemoved(snapshot, target)) return null;
+  if (!isMemberListCurrent(snapshot) || !isMemberRemoved(snapshot, target)) return null;
   return createMessage("etcd/removed-needs-replacement", { member: target.member });
 }
 
@@ -86,7 +91,7 @@ export function listIdentityBlockers(
   const isTaken = snapshot.members.some(
     (peer) => peer !== target && (peer.id ?? readWal(peer, lookUp).memberId) === memberId,
   );
-  const isRemoved = findEtcdLeader(snapshot) !== null && snapshot.listed?.every(({ id }) => id !== memberId) === true;
+  const isRemoved = isMemberListCurrent(snapshot) && snapshot.listed?.every(({ id }) => id !== memberId) === true;
   return isTaken || isRemoved
     ? [createMessage("etcd/data-of-other-member", { member: target.member, id: memberId })]
     : [];
