@@ -40,7 +40,15 @@ const meaningfulAbsences = [
   "hive request error",
   // The metastore is older than Hive 4. The wait then counts from the first poll that saw the compaction.
   "hive compactions queuedAt",
+  // No application runs.
+  "spark applications app",
+  // The executor has not ended.
+  "spark reports removeTime",
+  "spark reports removeReason",
 ];
+
+/** Evenkeel writes these fields when it condenses a response, so no server can omit them. */
+const ownFields = ["spark reports launches"];
 
 /**
  * Lists the words in the engine's source. Fields that the source never mentions cannot matter, and a NameNode reports
@@ -74,7 +82,7 @@ function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<str
     );
     const all = new Set(answers.flatMap(({ probe, fields }) => [...fields].map((field) => `${probe} ${field}`)));
     const results = [...all]
-      .filter((key) => !meaningfulAbsences.includes(`${engine.id} ${key}`))
+      .filter((key) => ![...meaningfulAbsences, ...ownFields].includes(`${engine.id} ${key}`))
       .flatMap((key) => {
         const [probe = "", field = ""] = key.split(" ");
         const occurrence = new RegExp(`(?<="|^|\\\\n)${field.replaceAll(".", "\\.")}(?=\\\\*" ?:|[:\\t {=])`, "gm");
