@@ -30,6 +30,8 @@ export type FindingTrait =
   | "blocks-takeover"
   /** It holds for the whole cluster, whichever server reported it, as a limit or an alarm does. */
   | "whole-cluster"
+  /** The cluster's servers exit while it lasts, as some do without their ZooKeeper. */
+  | "ends-servers"
   /** About something that has happened. However grave it is, it is no downtime. */
   | "past-event"
   /** About the runs of a batch job. It says nothing about the servers, and brings its own diagnosis. */

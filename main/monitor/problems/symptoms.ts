@@ -161,6 +161,7 @@ function comesWithOutage(outage: Finding, finding: Finding, scene: Scene): boole
   if (isAbsenceEffect(finding)) return true;
   if (hasFindingTrait(finding, "blocks-takeover") && finding.level === "degraded") return true;
   if (!reaches(outage, finding, scene)) return false;
+  if (isSecondFault(finding, outage)) return false;
   // A suspected outage covers only suspicions of this kind.
   const isCovered = isAlerting(finding) ? outage.level === "critical" : mayBeOutage(finding);
   if (isCovered && (hasComeTrue(finding, outage, scene) || isPartOf(finding, outage))) return true;
@@ -171,6 +172,19 @@ function comesWithOutage(outage: Finding, finding: Finding, scene: Scene): boole
   return hasFindingTrait(finding, "run-effect") && leadsTo(finding, "replication-stops now");
 }
 
+/** An outage such as a used-up quota or a write lock neither follows from another server's failure nor leads to one. */
+function isSecondFault(finding: Finding, outage: Finding): boolean {
+  const signs = ["interruption", "absence-effect", "ends-servers"] as const;
+  if (!isOnOtherServer(outage, finding) || signs.some((trait) => hasFindingTrait(outage, trait))) return false;
+  // While no client is served, it is no news that another server refuses some.
+  return isServerFailure(finding) || (refusesClients(finding) && !leadsTo(outage, "clients-refused now"));
+}
+
+function isOnOtherServer(one: Finding, other: Finding): boolean {
+  const [member, otherMember] = [findMember(one), findMember(other)];
+  return member !== null && otherMember !== null && member !== otherMember;
+}
+
 function isSameOutage(outage: Finding, finding: Finding): boolean {
   if (finding.code === outage.code) return isClusterWide(finding) || finding.firstSeenAt === outage.firstSeenAt;
   return [finding, outage].every((one) => hasFindingTrait(one, "interruption"));
@@ -179,6 +193,8 @@ function isSameOutage(outage: Finding, finding: Finding): boolean {
 /** A threat, such as a filling disk, can have ended a leader. On a follower that still runs, it has not. */
 function hasComeTrue(threat: Finding, outage: Finding, scene: Scene): boolean {
   if (!onlyThreatensService(threat)) return false;
+  // One shard's outage says nothing about the master of another.
+  if (isOnOtherServer(outage, threat) && !hasFindingTrait(outage, "whole-cluster")) return false;
   if (!hasFindingTrait(outage, "interruption") || isClusterWide(threat) || !doesHarm(threat, "eventually")) return true;
   const { leaders, absences } = scene.memory;
   return listServers(threat, scene).some((member) => leaders.includes(member) || absences.has(member));

@@ -77,7 +77,7 @@ const masterFindings = {
   },
   "hbase/NoZooKeeper": {
     level: "critical",
-    traits: ["whole-cluster"],
+    traits: ["whole-cluster", "ends-servers"],
     consequences: ["some-clients-refused now", "clients-refused eventually"],
     explains: ["hbase/NoActiveMaster", "hbase/MasterStarting"],
     checks: [checkLinks(listZooKeeperLinksOfSubject)],

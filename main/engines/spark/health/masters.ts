@@ -66,7 +66,7 @@ export const masterFindings = {
   },
   "spark/NoZooKeeper": {
     level: "degraded",
-    traits: ["whole-cluster"],
+    traits: ["whole-cluster", "ends-servers"],
     consequences: { usually: ["clients-refused eventually"], ifCritical: ["clients-refused now"] },
     explains: ["spark/NoActiveMaster"],
     checks: [checkLinks(listStoreLinks)],

@@ -43,6 +43,8 @@ function isOnCourse({ state, endedAt }: RunRecord, { assessment: { takenAt, took
 
 function isStepEffect(run: RunRecord, finding: Finding, scene: Scene): boolean {
   if (mayBeOutage(finding) || getAgeMs(finding, scene) > limitsMs.other) return false;
+  // An urgent forecast could come true before the run ends.
+  if (hasFindingTrait(finding, "forecast") && finding.level !== "watch") return false;
   const steps = listStepsInEffect(run, finding.firstSeenAt);
   const member = findMember(finding);
   const isOnMember = member !== null && steps.some((step) => actsOnMember(step, member));

@@ -2,7 +2,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { getFindingSubjectKey } from "../../../../contract/logic/acceptance";
-import { identifyFinding } from "../../../../contract/logic/findings";
+import { leadsTo } from "../../../../contract/logic/consequences";
+import { identifyFinding, isServerFailure } from "../../../../contract/logic/findings";
 import { listProblems } from "../../../../contract/logic/problems";
 import { hasFindingTrait } from "../../../../contract/logic/traits";
 import { engines } from "../../../../tools/setup/all-engines";
@@ -87,6 +88,17 @@ function isEffectOfOutage({ findings, state }, faults) {
   return findings.every(({ code }) => effects.includes(code));
 }
 
+/** A leader that takes no writes may be waiting for its replicas, and any outage of a leader may stop their replication. */
+function isPartOfLeadersOutage({ findings }, faults) {
+  const outages = faults
+    .flatMap((one) => one.findings)
+    .filter((one) => leadsTo(one, "clients-refused now") && !findings.includes(one));
+  const mayWaitForReplicas = outages.some((one) => hasFindingTrait(one, "interruption"));
+  if (mayWaitForReplicas && findings.some(isServerFailure)) return true;
+  const stopsReplication = (one) => hasFindingTrait(one, "run-effect") && leadsTo(one, "replication-stops now");
+  return outages.length > 0 && findings.every(stopsReplication);
+}
+
 /** Each plays something that has happened before the fault, and returns what remains of it. */
 const pasts = {
   "an unfinished failover": (watch, fault, calm) => {
@@ -143,6 +155,7 @@ describe.each(engines.map(({ id }) => id).filter((id) => id !== "linux"))("%s", 
       const unaccepted = work.acceptsLast && faults.length > 1 ? faults.slice(0, -1) : faults;
       const silent = unaccepted
         .filter((one) => sentAlone.includes(one.name) && !isEffectOfOutage(one, faults))
+        .filter((one) => !isPartOfLeadersOutage(one, faults))
         .filter(({ member }) => !fired.some((alert) => tellsOf(member, alert)));
       expect(silent.map(({ name }) => name)).toEqual([]);
     });
