@@ -16,7 +16,28 @@ jobs:
       fail-fast: false
       matrix:
         # Each name but the first is a part of `npm run test:matrix`.
-        part: [all, long-runs, months, old-databases, old-jvm, older-programs, pages, patches, systems, windows]
+        part:
+          [
+            all,
+            every-step,
+            installations,
+            jvm-installations,
+            long-runs,
+            lost-hosts,
+            months,
+            old-databases,
+            old-jvm,
+            older-programs,
+            outages,
+            pages,
+            patch-faults,
+            patches,
+            probes,
+            systems,
+            tools,
+            window-jobs,
+            windows,
+          ]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:

@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { findLabFiles, findLabSpecs, findMachineFiles } from "../../../tools/setup/test-files";
 import { addOutcomes, evaluateStage, failSkipped, limitRetries } from "../../../tools/setup/tiers/outcome";
-import { getMatrixPart, isScenarioForEngine, type LabScenario } from "../../../tools/setup/tiers/scenario";
+import { deferredPrefixes, getMatrixPart } from "../../../tools/setup/tiers/matrix-parts";
+import { isScenarioForEngine, type LabScenario } from "../../../tools/setup/tiers/scenario";
 import { longUnitStage, unitStage, windowsStage } from "../../../tools/setup/tiers/stages";
 
 const scenario = (file: string, title: string, tags: string[] = []): LabScenario => ({
@@ -34,10 +36,19 @@ it("finds the files that start a lab, including through a helper", () => {
   expect(findLabSpecs()).not.toContain("test/app/main-job.spec.ts");
 });
 
+const listTestFiles = () => [...findLabFiles(), ...findLabSpecs(), ...findMachineFiles()];
+
 it("the nightly workflow runs every part of the matrix", () => {
-  const [, listed] = /part: \[all, (.*)\]/.exec(readFileSync(".github/workflows/all-tests.yml", "utf8"));
-  const folders = [...findLabFiles(), ...findMachineFiles()].flatMap((file) => getMatrixPart(file) ?? []);
-  expect(new Set(listed.split(", "))).toEqual(new Set([...folders, longUnitStage.name, windowsStage.name]));
+  const { jobs } = parse(readFileSync(".github/workflows/all-tests.yml", "utf8"));
+  const parts = listTestFiles().flatMap((file) => getMatrixPart(file) ?? []);
+  expect(new Set(jobs.tests.strategy.matrix.part)).toEqual(
+    new Set(["all", ...parts, longUnitStage.name, windowsStage.name]),
+  );
+});
+
+it("every path that is deferred to the matrix names a test file", () => {
+  const files = listTestFiles();
+  expect(deferredPrefixes.filter(({ prefix }) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
 });
 
 describe("a stage", () => {

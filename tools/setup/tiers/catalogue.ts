@@ -3,7 +3,8 @@ import { findLabFiles, findLabSpecs, findMachineFiles, listWithHelpers, readWith
 import { findArea } from "./areas";
 import { estimateDuration, type FileDuration } from "./durations";
 import { listScenarios } from "./list-scenarios";
-import { getMatrixPart, isJvmTestFile, type LabScenario } from "./scenario";
+import { getMatrixFolder } from "./matrix-parts";
+import { isJvmTestFile, type LabScenario } from "./scenario";
 
 export type SuiteName = "servers" | "app" | "app-lab" | "lab" | "heavy-lab";
 
@@ -24,7 +25,7 @@ export function needsLab({ suite }: Pick<SelectableTest, "suite">): boolean {
 /** Loading every lab file takes half a minute, so a run of a few files says which it wants. */
 export type FileFilter = (file: string) => boolean;
 
-const isOutsideMatrix: FileFilter = (file) => getMatrixPart(file) === null;
+const isOutsideMatrix: FileFilter = (file) => getMatrixFolder(file) === null;
 
 export async function listSelectableTests(
   engines: readonly string[],

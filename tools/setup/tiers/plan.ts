@@ -7,8 +7,9 @@ import { findLinuxUnitFiles } from "../test-files";
 import { listSelectableTests, needsLab, type FileFilter } from "./catalogue";
 import { findChanges } from "./changes";
 import { findRequiredTests, findStaleCoreRows, isCoreScenario } from "./core-scenarios";
+import { getMatrixPart } from "./matrix-parts";
 import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
-import { getMatrixPart, isScenarioForEngine } from "./scenario";
+import { isScenarioForEngine } from "./scenario";
 import { arrangeFiles, listStages, runInSequence, type TestPhase } from "./schedule";
 import { describeSelection, selectForCi, type CiSelection } from "./selection";
 import * as stages from "./stages";
@@ -108,7 +109,7 @@ export async function planAll(engines: readonly string[], isNamed: FileFilter): 
   return { ...first, phases: [...first.phases, thoroughPhase, ...arrangeFiles(stages.defineFileStages(all, all))] };
 }
 
-/** Plans one part of the matrix, or all of them. A part is a folder of lab tests, or a stage that has no lab. */
+/** Plans one part of the matrix, or all of them. A part is a set of test files, or a stage that has no lab. */
 export async function planMatrix(part: string | undefined, engines: readonly string[]): Promise<TestPlan> {
   const all = await listSelectableTests(engines, (file) => getMatrixPart(file) !== null);
   const others = [stages.longUnitStage, stages.windowsStage];

@@ -19,11 +19,6 @@ export function getFileStem(file: string): string {
   return file.replace(/^.*\//, "").replace(/\.test\.ts$/, "");
 }
 
-/** Returns the part of the matrix that a file belongs to, or null for a file of `npm run test:all`. */
-export function getMatrixPart(file: string): string | null {
-  return /^test\/\w+\/matrix\/([^/]+)\//.exec(file)?.[1] ?? null;
-}
-
 /** Returns whether a file tests a JVM cluster, which costs much more to start than any other. */
 export function isJvmTestFile(file: string): boolean {
   return /hdfs|yarn|hadoop|hbase|hive|kafka|cassandra|flink|spark|elasticsearch|by-rack/.test(file);
