@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 
-/** `npm run test:all` sets this. Property tests then run at full length, from a new seed each time. */
+/** `npm run test:matrix long-runs` sets this. Property tests then run at full length, from a new seed each time. */
 const isLongRun = process.env.EVENKEEL_LONG_RUNS === "true";
 
-/** Chooses the length of a simulation or property test: `short` in `npm test`, `long` in `npm run test:all`. */
+/** Chooses the length of a simulation or property test: `short` in `npm test`, `long` in the matrix. */
 export function chooseLength<T>(lengths: { readonly short: T; readonly long: T }): T {
   return isLongRun ? lengths.long : lengths.short;
 }
