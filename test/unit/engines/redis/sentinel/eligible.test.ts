@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { listRules } from "../../../../../main/engines/api/findings";
 import { findings as sentinelFindings } from "../../../../../main/engines/redis/sentinel/health/findings";
-import { isSelectableReplica } from "../../../../../main/engines/redis/sentinel/recovery/safety/selection";
+import {
+  hasPromotableReplica,
+  isSelectableReplica,
+} from "../../../../../main/engines/redis/sentinel/recovery/safety/selection";
 import type { Engine } from "../../../../../main/engines/api/engine";
 import type { MemberProbeResults } from "../../../../../main/engines/api/member";
 import {
@@ -120,6 +123,18 @@ describe("a replica whose link is down", () => {
     const master = { flags: ["s_down", "master"], downForMs: 1_000 };
     expect(eligible(withUnreachableMaster({ master, replica: { lastInfoAgeMs: 5_001 } }))).toEqual([]);
   });
+
+  it.each([
+    [1_200, true],
+    [4_900, false],
+  ])(
+    "with an INFO reply of %d ms ago, will still be eligible when the command arrives: %s",
+    (lastInfoAgeMs, result) => {
+      const master = { flags: ["s_down", "master"], downForMs: 1_000 };
+      const snapshot = buildSentinelSnapshot(withUnreachableMaster({ master, replica: { lastInfoAgeMs } }));
+      expect(snapshot.sentinels.some((one) => hasPromotableReplica(snapshot, one))).toBe(result);
+    },
+  );
 
   it("has unknown eligibility while no sentinel is reachable", () => {
     const members = killed.map((one) => (isGone(one) || isSentinel(one) ? makeUnreachable(one) : one));

@@ -74,13 +74,16 @@ function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): b
 }
 
 /**
- * Returns true if the sentinel would find a replica to promote now. The result may be false for a few seconds after a
- * hung master is killed. Sentinel then ignores replicas whose last INFO reply is over five seconds old, yet it requests
- * INFO only every ten seconds until it notices that the replica's link is down.
+ * Returns true if the sentinel would find a replica to promote when a command that is sent now arrives. The result may
+ * be false for a few seconds after a hung master is killed. Sentinel then ignores replicas whose last INFO reply is over
+ * five seconds old, yet it requests INFO only every ten seconds until it notices that the replica's link is down.
  */
 export function hasPromotableReplica({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
-  return data.some((one) => passesSentinelSelection(sentinel, one));
+  return data.some((one) => passesSentinelSelection(sentinel, one, commandDelayMs));
 }
+
+/** From a reading to the command that follows it. A sentinel that requests INFO every second always leaves this much. */
+const commandDelayMs = 3_000;
 
 const maxPingAgeMs = 5_000;
 
@@ -94,7 +97,7 @@ const downAfterMultiplier = 10;
  * master's downtime plus ten times `down-after-milliseconds`. Unlike Sentinel, this also rejects a replica that has not
  * synced since it started.
  */
-function passesSentinelSelection({ master, replicas }: Sentinel, server: RedisDataServer): boolean {
+function passesSentinelSelection({ master, replicas }: Sentinel, server: RedisDataServer, afterMs = 0): boolean {
   const replication = getReplicationInfo(server);
   if (master.kind !== "value" || replicas.kind !== "value" || replication?.role !== "replica") return false;
   const { announced } = server.memberConfig.settings;
@@ -107,7 +110,7 @@ function passesSentinelSelection({ master, replicas }: Sentinel, server: RedisDa
     !["s_down", "o_down", "disconnected"].some((flag) => seen.flags.includes(flag)) &&
     seen.priority !== 0 &&
     seen.lastPingAgeMs <= maxPingAgeMs &&
-    seen.lastInfoAgeMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
+    seen.lastInfoAgeMs + afterMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
     replication.linkDownSeconds * 1000 <= master.value.downAfterMs * downAfterMultiplier + master.value.downForMs
   );
 }
