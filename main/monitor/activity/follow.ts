@@ -256,14 +256,12 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
       deps.store.note({ clusterId, source: { ...source, role: role ?? source.role }, minutes, markers });
       savedAtMs = nowMs;
     }
-    const requests = sumBy(latest, (span) => span.requests ?? 0);
-    const requestsPerSecond = latest.length === 0 ? null : (requests * 1_000) / getDurationMs(latest);
     const { verdict } = history;
     const judged = {
       server,
       verdict,
       isRecurring: await checkRecurrence(),
-      requestsPerSecond,
+      requestsPerSecond: computeClientRate(latest),
       recent: history,
       span: latest.at(-1) === lastSpan ? undefined : latest.at(-1),
       failingTime: followFailingTime(),
@@ -280,4 +278,15 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   }
 
   return { note, isUnsettled: () => history.unusualMs >= unsettledMs.from && history.unusualMs < unsettledMs.to };
+}
+
+/**
+ * Evenkeel's own requests are subtracted before the server has published them, and can then cancel those of a few clients.
+ * The rate is therefore unknown, not zero, if a sample of the sessions has seen a client at work.
+ */
+function computeClientRate(spans: readonly ActivitySpan[]): number | null {
+  if (spans.length === 0) return null;
+  const requests = sumBy(spans, (span) => span.requests ?? 0);
+  const isContradicted = requests === 0 && spans.some(({ sightedRequests = 0 }) => sightedRequests > 0);
+  return isContradicted ? null : (requests * 1_000) / getDurationMs(spans);
 }

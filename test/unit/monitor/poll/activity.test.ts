@@ -735,6 +735,15 @@ it("leaves Evenkeel's own requests out of the rate", async () => {
   expect(server.getRate()).toBe(18);
 });
 
+it.each([
+  [0, 0],
+  [1, null],
+])("with only its own requests counted and %d clients seen at work, gives the rate %j", async (seen, rate) => {
+  const server = simulate();
+  await server.run(10, { rate: 0, own: 8, justFinishedCount: seen });
+  expect(server.getRate()).toBe(rate);
+});
+
 it("stores 20 rows and a remainder a minute for eight days, and nothing for unpolled time", async () => {
   const server = simulate();
   await server.run(65, { active: Array.from({ length: 50 }, (_, at) => running(`client${at}`, 1)) });
