@@ -237,6 +237,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const offered = lost.recoveries.find(({ action }) => action === "redis-sentinel/failover-after-loss");
     expect(offered?.objections.map(({ code }) => code)).toContain("redis-sentinel/votes-are-there");
     await recordCase("master-killed", "kill -9 of the master, before the sentinels have acted.");
+    // Depending on how far the sentinels are, a start is refused or makes the server a replica.
+    const early = JSON.stringify(await console.plan("redis-sentinel/start-member", at(data, master)));
+    expect(early).toMatch(/redis-sentinel\/(replacing-master|masters-are)|REPLICAOF/);
     const seen = await console.until((now) => masterHost(now) !== "" && has("GhostCounted")(now), 60_000);
     expect(masterHost(seen)).not.toBe(master);
     await recordCase("after-master-killed", "kill -9 of the master, which the sentinels have replaced.");

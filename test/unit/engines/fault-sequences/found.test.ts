@@ -116,3 +116,22 @@ it("stops a started Sentinel server that comes back in the wrong role", async ()
   const configuration = { ...sentinel, downAfterMs: 3_000, priorities: [100, 100, 100], persists: false };
   expect(await play(sentinelModel, configuration, "start-member", rounds, 1)).toContain("stop-wrong-role");
 });
+
+it.each([3_000, 5_000, 6_000])(
+  "does not start a master that the sentinels replace after %i ms",
+  async (downAfterMs) => {
+    const rounds = [{ fault: hit("kill", "leader"), waitMs: 2_000 }];
+    const log = await play(sentinelModel, { ...sentinel, downAfterMs }, "start-member", rounds);
+    expect(log).toContain("start-member s1:6379: redis-sentinel/replacing-master");
+  },
+);
+
+it.each([
+  ["will not replace for some time", sentinel],
+  ["cannot replace", { ...sentinel, downAfterMs: 3_000, priorities: [100, 0, 0] }],
+])("starts a master that the sentinels %s", async (_case, configuration) => {
+  const log = await play(sentinelModel, configuration, "start-member", [
+    { fault: hit("kill", "leader"), waitMs: 2_000 },
+  ]);
+  expect(log).toContain("start-member done recovery/verified");
+});

@@ -30,6 +30,7 @@ import {
   listPreferredReplicas,
 } from "./safety/selection";
 import { checkOutvoted } from "../../../shared/safety/split-brain";
+import { checkNoFailoverExpected } from "./safety/expected-failover";
 import { describeRivalry } from "./safety/rivals";
 import { getRunningSetting } from "../../server/recovery/takeover/access";
 
@@ -92,6 +93,7 @@ export const {
   },
   agree: (now, { member }: MemberConditionParams) => checkSentinelsAgree(now, member),
   noVotes: (now) => checkNoSentinelQuorum(now),
+  noElection: (now) => checkNoFailoverExpected(now),
   replicaRolesKnown: (now) => checkReplicaRolesKnown(now),
   calm: (now) => checkSentinelsReadyForFailover(now),
   candidatesSeen: (now) => checkPromotionCandidatesReachable(now),

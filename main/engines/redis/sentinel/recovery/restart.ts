@@ -78,9 +78,12 @@ function describeRestart(snapshot: SentinelSnapshot, one: Member, lookUp?: PlanL
   const demotion = planDemotionAfterStart(snapshot, one, lookUp);
   const isDemoted = demotion.steps.length > 0;
   const mustBeReplica = !isDemoted && findSavedRole(one, lookUp) === "replica";
+  const mayLead = isStopped && !isDemoted && !mustBeReplica;
+  const safeToLead = [...assumptions, ...listConditionsToStartAsMaster(snapshot)];
   return extendRestart(
     {
       ...common,
+      ...(mayLead && { assumptions: safeToLead, safeToStart: safeToLead }),
       // The server may have been promoted since the plan was made, for example during a rolling restart.
       safeToStop: [...assumptions, conditions.anotherMaster(one.member)],
       ...(isDemoted && { recovered: [conditions.serving(one.member)], afterStart: demotion.steps }),
@@ -99,6 +102,11 @@ function describeRestart(snapshot: SentinelSnapshot, one: Member, lookUp?: PlanL
     ),
     demotion,
   );
+}
+
+/** The sentinels must not replace the master between the plan and the start, because no step would demote the server. */
+function listConditionsToStartAsMaster(snapshot: SentinelSnapshot): readonly Condition[] {
+  return [conditions.noElection(), ...(listMasters(snapshot).length === 0 ? [conditions.noMaster()] : [])];
 }
 
 /**
