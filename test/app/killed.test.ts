@@ -8,7 +8,7 @@ import { migrateDataDirectory } from "../../main/base/migrations";
 import { verifyJournal } from "../../main/recovery/runner/journal/journal-segments";
 import { loadSqlite } from "../../main/base/store/sqlite-driver";
 import { readRecord } from "../../tools/lab/saved-state";
-import { openFixture, releases } from "../unit/base/migrations/fixture";
+import { jsonReleases, openFixture } from "../unit/base/migrations/fixture";
 
 const [directoryCount, roundsPerDirectory] = [25, 8];
 
@@ -48,7 +48,7 @@ async function readCopy({ work, data }) {
 const kills = { migration: 0, change: 0 };
 
 it.each([...Array(directoryCount).keys()])("loses nothing that it has confirmed, in directory %i", async (count) => {
-  const fixture = openFixture(releases[count % releases.length]);
+  const fixture = openFixture(jsonReleases[count % jsonReleases.length]);
   const original = await readCopy(fixture);
   let known = original.reason;
   for (let round = 0; round < roundsPerDirectory; round += 1) {

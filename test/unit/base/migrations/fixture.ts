@@ -15,7 +15,10 @@ import "../../../../tools/setup/all-engines";
 /** A format, followed by a commit if a later release stored more in the same format. */
 type Release = number | string;
 
-export const releases: readonly Release[] = [1, 2, 3, "3-9f25ed58", "3-e70f0a1d", "3-e4b0ebf6"];
+/** The releases that stored their state in JSON files, which are migrated to SQLite. */
+export const jsonReleases: readonly Release[] = [1, 2, 3, "3-9f25ed58", "3-e70f0a1d", "3-e4b0ebf6"];
+
+export const releases: readonly Release[] = [...jsonReleases, 4];
 
 const fixtureFile = (format: Release, ...names: string[]) =>
   join(import.meta.dirname, "../../../fixtures", `format-${format}`, ...names);
@@ -70,6 +73,9 @@ export function openFixture(format: Release, part = "data") {
     read,
     write,
     readJson: (name: string) => JSON.parse(read(name)),
+    /** Returns the clusters as the release stored them. Call it before the directory is opened. */
+    readInventory: () =>
+      jsonReleases.includes(format) ? JSON.parse(read("inventory.json")) : readRecord(data, "inventory"),
     editJson(name: string, edit) {
       const value = JSON.parse(read(name));
       edit(value);

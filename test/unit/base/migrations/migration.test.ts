@@ -8,31 +8,34 @@ import { runMigration } from "../../../../main/base/migrations/replace-files";
 import { tryAcquireLock } from "../../../../main/base/store/lock";
 import { readRecord } from "../../../../tools/lab/saved-state";
 import { canMount, fillDisk, mountSmallDisk } from "../store/disks";
-import { openFixture, releases } from "./fixture";
+import { jsonReleases, openFixture } from "./fixture";
 
-const latest = releases.at(-1);
+const latest = jsonReleases.at(-1);
 const listBackups = (data) => readdirSync(data).filter((name) => name.startsWith("backup-"));
 
-it.each(releases)("keeps the files of release %s in one backup, and leaves none of them in use", async (release) => {
-  const { data, digests } = openFixture(release);
-  const before = digests();
-  await migrateDataDirectory(data);
-  const after = digests();
-  await migrateDataDirectory(data);
-  expect(digests()).toEqual(after);
+it.each(jsonReleases)(
+  "keeps the files of release %s in one backup, and leaves none of them in use",
+  async (release) => {
+    const { data, digests } = openFixture(release);
+    const before = digests();
+    await migrateDataDirectory(data);
+    const after = digests();
+    await migrateDataDirectory(data);
+    expect(digests()).toEqual(after);
 
-  const [backup, ...others] = listBackups(data);
-  // Reading a database moves its write-ahead log into it, and the reserve holds no data.
-  const kept = Object.keys(before).filter((name) => !/\.sqlite|\.reserve$/.test(name));
-  expect(kept.filter((name) => after[join(backup, name)] !== before[name])).toEqual([]);
-  expect([others, existsSync(join(data, backup, "history.sqlite"))]).toEqual([[], true]);
-  expect(readdirSync(data).filter((name) => !/^backup-|\.log$|\.reserve$/.test(name))).toEqual([
-    "format.json",
-    "history.sqlite",
-    "state-copy.sqlite",
-    "state.sqlite",
-  ]);
-});
+    const [backup, ...others] = listBackups(data);
+    // Reading a database moves its write-ahead log into it, and the reserve holds no data.
+    const kept = Object.keys(before).filter((name) => !/\.sqlite|\.reserve$/.test(name));
+    expect(kept.filter((name) => after[join(backup, name)] !== before[name])).toEqual([]);
+    expect([others, existsSync(join(data, backup, "history.sqlite"))]).toEqual([[], true]);
+    expect(readdirSync(data).filter((name) => !/^backup-|\.log$|\.reserve$/.test(name))).toEqual([
+      "format.json",
+      "history.sqlite",
+      "state-copy.sqlite",
+      "state.sqlite",
+    ]);
+  },
+);
 
 it("changes nothing while an older watch runs, and names its process", async () => {
   const { data, digests, evenkeel } = openFixture(latest);

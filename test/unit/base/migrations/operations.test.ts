@@ -1,8 +1,8 @@
 // Long operations that an earlier release left unfinished.
 import { expect, it } from "vitest";
-import { openFixture, releases } from "./fixture";
+import { jsonReleases, openFixture } from "./fixture";
 
-const latest = releases.at(-1);
+const latest = jsonReleases.at(-1);
 const emptyLists = [
   "leftOut",
   "interruptions",

@@ -150,7 +150,8 @@ async function recordPlannedStop(): Promise<void> {
 function saveDataDirectory(part: string): void {
   rmSync(join(fixture, part), { recursive: true, force: true });
   for (const name of readdirSync(data, { recursive: true, encoding: "utf8" })) {
-    if (!statSync(join(data, name)).isFile()) continue;
+    // The reserve only holds disk space for the journal.
+    if (!statSync(join(data, name)).isFile() || name.endsWith(".reserve")) continue;
     const path = join(fixture, part, `${name}.gz`);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, gzipSync(readFileSync(join(data, name)), { level: 9 }));

@@ -36,7 +36,7 @@ describe.each(releases)("data written by format %s", (format) => {
 
   it("loads completely: cluster, logins, hosts, preferences, runs and history", async () => {
     const fixture = openFixture(format);
-    const [stored] = fixture.readJson("inventory.json");
+    const [stored] = fixture.readInventory();
     const { clusterId } = stored;
     const { ask } = await fixture.openCore();
     expect(await ask("damage:read")).toEqual([]);
@@ -115,7 +115,7 @@ describe.each(releases)("data written by format %s", (format) => {
           : fixture.read(name),
       )
       .join("\n");
-    expect(text).toContain(fixture.readJson("inventory.json")[0].nodes[1].node);
+    expect(text).toContain(fixture.readInventory()[0].nodes[1].node);
     expect(text.match(/PRIVATE KEY|password=[^*\s]|(?<![\w-])\/(?:home|root|srv|work|Users)\/\S*/g)).toBeNull();
   });
 
@@ -134,7 +134,7 @@ describe.each(releases)("data written by format %s", (format) => {
 describe.each(releases.slice(1))("data that format %s has and format 1 lacked", (format) => {
   it("loads: environment, mute, permissions, maintenance, incident and past assessments", async () => {
     const fixture = openFixture(format);
-    const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
+    const [{ clusterId, addedAt }] = fixture.readInventory();
     const { ask } = await fixture.openCore();
     expect(await ask("fleet:read")).toMatchObject([{ environment: "staging", mute: { reason: "failover drill" } }]);
     const automatic = await ask("automatic:read", { clusterId });
@@ -159,7 +159,7 @@ describe.each(releases.slice(1))("data that format %s has and format 1 lacked", 
 
 it("keeps the last leader that format 3 stored in leaders.json, although no host responds", async () => {
   const fixture = openFixture(3);
-  const [{ clusterId }] = fixture.readJson("inventory.json");
+  const [{ clusterId }] = fixture.readInventory();
   await fixture.evenkeel("status", "orders");
   expect(fixture.readRecord("engine-memory", clusterId)).toMatchObject({ member: "keel-2", timeline: 2 });
 });
@@ -167,7 +167,7 @@ it("keeps the last leader that format 3 stored in leaders.json, although no host
 describe.each(releases.slice(3))("data that format %s added to format 3", (format) => {
   it("loads: verification, accepted difference, backup source, report schedule and incident note", async () => {
     const fixture = openFixture(format);
-    const [{ clusterId }] = fixture.readJson("inventory.json");
+    const [{ clusterId }] = fixture.readInventory();
     const { ask } = await fixture.openCore();
     expect(await ask("verify:read", { clusterId })).toMatchObject({
       everyMs: 30 * 86_400_000,
