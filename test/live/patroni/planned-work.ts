@@ -40,7 +40,10 @@ export function definePlannedWorkScenarios(): void {
     cleanUps.push(() => lab.faults.healPorts(next));
     const run = await console.recover("patroni/switchover", next);
     expect(run.steps.map(({ state }) => state)).toEqual(["kept", "skipped"]);
-    expect(run.steps[1]?.reason?.code).toBe("patroni/replication-stalled");
+    // An idle leader shows no lag, so the run may wait until wal_sender_timeout has ended the connection.
+    const senders = await sql(old, `SELECT count(*) FROM pg_stat_replication WHERE client_port = ${Number(port)}`);
+    const reasons = ["patroni/replication-stalled", ...(Number(senders) === 0 ? ["patroni/does-not-stream"] : [])];
+    expect(reasons).toContain(run.steps[1]?.reason?.code);
     expect(leader(await console.read())).toBe(old);
     await lab.faults.healPorts(next);
     await console.until((now) => isHealthy(now) && targetsOf(now, "patroni/switchover").includes(next), 90_000);
