@@ -138,7 +138,8 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     const client = `sleep 100 2>/dev/null | PGPASSWORD=app setsid /usr/lib/postgresql/15/bin/psql -h ${lab.host("p1").address} -U app postgres`;
     await lab.run("p3", `for n in $(seq 101); do ${client} >/dev/null 2>&1 & echo $! >>/tmp/clients; done`);
     cleanUps.push(() => lab.attempt("p3", "kill $(cat /tmp/clients)"));
-    await app.until(has("postgresql/ConnectionsNearLimit"));
+    // If the last connection is taken before the first poll, ConnectionsUsedUp explains this finding.
+    await app.until(({ findings }) => findings.some(({ code }) => code === "postgresql/ConnectionsNearLimit"));
     await expect.poll(() => sql("p1", "select 1").catch(String), { timeout: 30_000 }).toContain("too many clients");
     await app.restart();
     const { finding, cause, largest } = await awaitCause(app, "postgresql/cause.clients");
