@@ -231,8 +231,8 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
 
   it("live: redis-sentinel / leader-killed: reports the missing master immediately, and the stopped server after the sentinels fail over", async () => {
     const { master } = await waitForHealthySet();
-    // Without a snapshot, its start would be refused because it would erase the replicas.
-    await cli(master, "save");
+    // With keys on the replicas, its start would be refused for another reason: it would erase them.
+    await cli(master, "flushall");
     await killAndKeepDown(master, redis);
     const lost = await console.read();
     expect(summarizeFindings(lost)).toContain("critical redis-sentinel/NoMaster");
