@@ -7,13 +7,14 @@ import { listProblems } from "../../../contract/logic/problems";
 import { hasFindingTrait, hasRoleTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
+import { clientsNotMovedCode } from "../../monitor/service/lost-work";
 import type { LossScene } from "../readiness/loss";
 import { createCatchUpCheck, maxCatchUpMs, type CatchUpCheck } from "../../engines/shared/safety/catch-up";
 import { findRunOfOthers, patienceMs, waitUntilClear, type Obstacle } from "../shared/execution";
 import type { Purpose } from "../shared/rules";
-import { type PatchExecution } from "./execution";
+import { listNodes, type PatchExecution } from "./execution";
 import { describeFinding, isOutage, listHarms } from "./harm";
-import { listAffectedClusters, listClustersOn, readScene, viewCluster } from "./read";
+import { listAffectedClusters, listClustersOn, listMembersOn, readScene, viewCluster } from "./read";
 import { checkInSync } from "./servers";
 import { listApprovedOutages } from "./record";
 import { toNotes } from "../../../contract/logic/operation";
@@ -28,6 +29,8 @@ export interface Fault {
   readonly crashed?: string;
   /** True for an unreadable server whose host can be reached. */
   readonly mayBeBusy?: boolean;
+  /** For clients that have not followed a new leader, their cluster. */
+  readonly clientsLeftIn?: string;
 }
 
 export function listFaults({ observed }: LossScene): readonly Fault[] {
@@ -63,6 +66,7 @@ function listFindings(assessment: Assessment): readonly Fault[] {
       key: JSON.stringify([clusterId, one.code, one.level]),
       name,
       message: describeFinding(one),
+      ...(one.code === clientsNotMovedCode && { clientsLeftIn: clusterId }),
       ...(one.code === crashedCode && "member" in one.subject && { crashed: one.subject.member }),
     }));
 }
@@ -94,6 +98,23 @@ async function readNewFaults(
   return { scene, faults: listFaults(scene).filter(({ key }) => !patch.knownFaults.includes(key)) };
 }
 
+/** Clients that stayed with a leader that the patch has moved are served again once the role returns. Waiting only delays that. */
+function awaitsRole({ clientsLeftIn }: Fault, { patch }: PatchExecution): boolean {
+  return patch.formerLeaders.some(({ clusterId }) => clusterId === clientsLeftIn);
+}
+
+/** While clients wait for a leader's return, only the turn of that leader's host may begin. */
+export async function checkClientsMoved(execution: PatchExecution, wave: readonly string[]): Promise<Obstacle | null> {
+  const { deps, patch } = execution;
+  const elsewhere = patch.formerLeaders.filter(
+    ({ clusterId, member }) => !listMembersOn(deps.getCluster(clusterId), wave).includes(member),
+  );
+  if (elsewhere.length === 0) return null;
+  const { faults } = await readNewFaults(execution, listNodes(patch));
+  const waiting = faults.filter(({ clientsLeftIn }) => elsewhere.some(({ clusterId }) => clusterId === clientsLeftIn));
+  return toObstacle(waiting, 0);
+}
+
 /**
  * The clusters on `nodes` must be in sync, and none that `watched` affects may have a new fault. `catchUps` has the checks
  * of one wait by cluster; without it, the replicas need only be connected.
@@ -116,7 +137,8 @@ export async function checkClusters(
     const reason = checkInSync(engine, snapshot) ?? findBehind(replicas);
     if (reason !== null) return { notes: toNotes(name, [reason]), patienceMs: maxCatchUpMs };
   }
-  return (await checkClients(execution, watched)) ?? toObstacle(faults, patienceMs.settling);
+  const others = faults.filter((fault) => !awaitsRole(fault, execution));
+  return (await checkClients(execution, watched)) ?? toObstacle(others, patienceMs.settling);
 }
 
 /** After somebody else's recovery, a server that the patch has started may have nobody to follow, and no wait would help. */

@@ -24,7 +24,7 @@ import { isStepInFlight, wasStepSent } from "../../recovery/runner/journal/run-s
 import { bringBack } from "./bring-back";
 import { listDebts } from "./debts";
 import { listNodes, selectHosts, setHostState, type PatchExecution } from "./execution";
-import { checkClusters, digestSetup, waitForClusters } from "./gates";
+import { checkClientsMoved, checkClusters, digestSetup, waitForClusters } from "./gates";
 import { recordOtherPauses } from "./interruptions";
 import { returnLeaders } from "./move-leaders";
 import { listClustersOn, readVersions, viewCluster } from "./read";
@@ -151,6 +151,7 @@ async function runWaves(execution: PatchExecution): Promise<void> {
     if (nodes.length === 0) continue;
     if (isTooLate(execution)) return;
     await waitForClusters(execution, "out", nodes, listNodes(patch));
+    await waitUntilClear(execution, "out", () => checkClientsMoved(execution, nodes));
     if (isTooLate(execution)) return;
     if (digestSetup(listClustersOn(deps.inventory.read(), listNodes(patch))) !== patch.setup)
       throw new Halt(toNotes("", [createMessage("patch/setup-changed")]));

@@ -358,6 +358,28 @@ describe("the gates of a patch", () => {
     expect(run.hosts.map(({ state }) => state)).toEqual(["unfinished", "waiting"]);
   });
 
+  describe("when clients do not follow the leader", () => {
+    const findings = [{ ...finding("critical"), code: "access/ClientsNotMoved" }];
+
+    it("finish the leader's turn, and return its role", async () => {
+      const { model, outcome } = await patchWith("move b", { findings }, { order: ["b", "a"], isWatched: true });
+      expect([outcome, model.sent]).toEqual([["done"], [...listTurn("b"), "move b", ...listTurn("a"), "move a"]]);
+    });
+
+    it("begin no further wave, and return the role", async () => {
+      const { model, outcome } = await patchWith("reboot a", { findings }, { order: ["a", "b", "c"], isWatched: true });
+      expect([outcome, model.sent.slice(1)]).toEqual([
+        ["stopped", "access/ClientsNotMoved"],
+        [...listTurn("a"), "move a"],
+      ]);
+    });
+
+    it("stop nothing if the patch did not move that leader", async () => {
+      const { model, outcome } = await patchWith(null, { findings }, { isWatched: true });
+      expect([outcome, model.sent]).toEqual([["stopped", "access/ClientsNotMoved"], []]);
+    });
+  });
+
   it("accept a fault once the operator has continued after it, and no other", async () => {
     const { model, run } = await patchWith(null, { findings: [finding("degraded")] }, { isWatched: true });
     model.world.findings.push({ ...finding("degraded"), code: "fake/Other" });
