@@ -6,6 +6,7 @@ import type { FencedFacts } from "../../../contract/model/finding-facts";
 import type { Finding } from "../../../contract/model/health";
 import { quoteShellArgs } from "../../remote/ssh/quote";
 import { createDeclaredFinding } from "./declared";
+import { findOpenExit } from "./events/record";
 import type { Scene } from "./scene";
 
 /** A poll shows the stop of a fenced server up to this much later. */
@@ -31,24 +32,29 @@ export function listUnfinishedFailovers({ unfenced, assessment, memory, events }
   });
 }
 
+type FenceScene = Pick<Scene, "runs" | "isFence" | "events">;
+
 /** Marks a server that has been down since Evenkeel fenced or replaced it, so that no remedy says to start it. */
-export function markFenced(finding: Finding, { runs, isFence }: Pick<Scene, "runs" | "isFence">): Finding {
+export function markFenced(finding: Finding, scene: FenceScene): Finding {
   const { kind, subject, firstSeenAt } = finding;
   if (kind !== "stopped" || subject.kind !== "member") return finding;
-  const run = runs.findLast((one) => {
-    if (one.state !== "done" || firstSeenAt > (one.endedAt ?? 0) + pollDelayMs) return false;
-    if (one.target === subject.member) return isFence(one.action);
+  const { member } = subject;
+  // A finding begins anew whenever Evenkeel starts or the cluster's settings change. The record of the exit outlasts both.
+  const noticedAtMs = Math.min(firstSeenAt, findOpenExit(scene.events, member)?.noticedAtMs ?? Infinity);
+  const run = scene.runs.findLast((one) => {
+    if (one.state !== "done" || noticedAtMs > (one.endedAt ?? 0) + pollDelayMs) return false;
+    if (one.target === member) return scene.isFence(one.action);
     // An engine whose clients must be redirected has no election that would demote the old leader at its start.
     const replacesLeader = hasRecoveryTrait(one, "failover") && hasRecoveryTrait(one, "needs-redirect");
     return (
       replacesLeader &&
-      firstSeenAt <= one.approvedAt &&
-      one.steps.some(({ step }) => step.changes && actsOnMember(step, subject.member))
+      noticedAtMs <= one.approvedAt &&
+      one.steps.some(({ step }) => step.changes && actsOnMember(step, member))
     );
   });
   if (run === undefined) return finding;
   // If the fence is what stopped the server, nothing else caused that.
   const { diagnosis: _diagnosis, ...undiagnosed } = finding;
-  const facts = { ...finding.facts, member: subject.member, fencedAt: run.approvedAt } satisfies FencedFacts;
-  return { ...(firstSeenAt > run.approvedAt ? undiagnosed : finding), facts };
+  const facts = { ...finding.facts, member, fencedAt: run.approvedAt } satisfies FencedFacts;
+  return { ...(noticedAtMs > run.approvedAt ? undiagnosed : finding), facts };
 }

@@ -118,8 +118,8 @@ describe("a stopped server", () => {
     traits: ["failover", "needs-redirect"],
     steps: [stepOn("b"), stepOn("a")],
   };
-  const findFence = (finding, run) =>
-    markFenced(finding, { runs: [run], isFence: (one) => one === "fence" }).facts.fencedAt;
+  const findFence = (finding, run, exits = []) =>
+    markFenced(finding, createScene({ runs: [run], exits, isFence: (one) => one === "fence" })).facts.fencedAt;
 
   it.each([
     ["must stay down after its fence", fence, true],
@@ -135,10 +135,18 @@ describe("a stopped server", () => {
     ["nor if the failover only checked it", { ...failover, steps: [stepOn("b"), stepOn("a", false)] }, false],
   ])("%s", (_, run, isFenced) => expect(findFence(stopped("a"), run)).toBe(isFenced ? run.approvedAt : undefined));
 
+  it("stays fenced when Evenkeel starts again, unless it has served since", () => {
+    const earlier = { ...fence, approvedAt: nowMs - 3_601_000, endedAt: nowMs - 3_600_000 };
+    const exit = { member: "a", noticedAtMs: earlier.endedAt };
+    expect(findFence(stopped("a"), earlier, [exit])).toBe(earlier.approvedAt);
+    expect(findFence(stopped("a"), earlier, [{ ...exit, backAtMs: nowMs - 60_000 }])).toBeUndefined();
+  });
+
   it("has a cause of its own only if it was down before the fence", () => {
     const diagnosis = { causes: [] };
     const findCause = (approvedAt) =>
-      markFenced({ ...stopped("a"), diagnosis }, { runs: [{ ...fence, approvedAt }], isFence: () => true }).diagnosis;
+      markFenced({ ...stopped("a"), diagnosis }, createScene({ runs: [{ ...fence, approvedAt }], isFence: () => true }))
+        .diagnosis;
     expect([nowMs - 500, nowMs - 2_000].map(findCause)).toEqual([diagnosis, undefined]);
   });
 
@@ -146,7 +154,7 @@ describe("a stopped server", () => {
     const diagnosis = { causes: [], ruledOut: [say("fine")], unread: [], lastErrors: [], changes: [] };
     const isShown = (runs, lastErrors = []) => {
       const finding = { ...stopped("a"), diagnosis: { ...diagnosis, lastErrors } };
-      return getDiagnosis(markFenced(finding, { runs, isFence: () => true }), []) !== null;
+      return getDiagnosis(markFenced(finding, createScene({ runs, isFence: () => true })), []) !== null;
     };
     expect([isShown([]), isShown([fence]), isShown([fence], [{ text: "PANIC" }])]).toEqual([true, false, true]);
   });
