@@ -73,6 +73,7 @@ export function findOffer(
 
 /** The messages that shared code raises under each engine's prefix, and that other parts act on. */
 type SharedMessageName =
+  | "KeepsRestarting"
   | "holds.clients-reach-leader"
   | "holds.ended"
   | "holds.kept-down"

@@ -21,6 +21,7 @@ import { findMember, type Scene } from "./scene";
 import { companionRules, effectRules } from "./symptoms";
 import { explainByWork } from "./work/explain";
 import { applyStopToOffers } from "./work/planned-stop";
+import { isRestartByRun } from "./work/proof";
 import { selectOwnWindows } from "./work/windows";
 import { addWeaknesses } from "./weaknesses";
 
@@ -62,7 +63,8 @@ export function buildProblemsAlone(poll: Poll, known: Partial<Circumstances> = {
 
 /** Joins the findings of the poll with those that only earlier polls and the journal can show. */
 function listFindings(scene: Scene): Finding[] {
-  const all = [...listUnfinishedFailovers(scene), ...scene.assessment.findings, ...listLossFindings(scene)];
+  const polled = scene.assessment.findings.filter((finding) => !isRestartByRun(finding, scene));
+  const all = [...listUnfinishedFailovers(scene), ...polled, ...listLossFindings(scene)];
   return all.map((finding) => {
     const diagnosis = scene.findDiagnosis(finding);
     const marked = markFenced({ ...markExit(finding, scene), ...(diagnosis && { diagnosis }) }, scene);

@@ -2,13 +2,13 @@
 import { leadsTo } from "../../../../contract/logic/consequences";
 import { failsToStart, isCrash, isServerFailure } from "../../../../contract/logic/findings";
 import { endsServer, listStepsInEffect } from "../../../../contract/logic/run-effects";
-import { hasFindingTrait, hasRoleTrait } from "../../../../contract/logic/traits";
+import { hasFindingTrait, hasRoleTrait, isSharedMessage } from "../../../../contract/logic/traits";
 import type { Finding } from "../../../../contract/model/health";
 import { findOpenExit, type ServerExit } from "../events/record";
 import { findMember, type Scene } from "../scene";
 
 /** A fence kills on purpose. */
-function wasEndedByRun({ member, noticedAtMs }: ServerExit, { runs }: Scene): boolean {
+function wasEndedByRun({ member, noticedAtMs }: Pick<ServerExit, "member" | "noticedAtMs">, { runs }: Scene): boolean {
   return runs.some((run) => listStepsInEffect(run, noticedAtMs).some((step) => endsServer(step, member)));
 }
 
@@ -16,6 +16,13 @@ export function hasCrashed(member: string, scene: Scene): boolean {
   const exit = findOpenExit(scene.events, member);
   if (exit !== undefined && isCrash(exit.kind)) return !wasEndedByRun(exit, scene);
   return scene.assessment.members.some((one) => one.member === member && hasRoleTrait(one, "hung"));
+}
+
+/** Two polls see two young processes also if a run has started the server twice. That is no crash loop. */
+export function isRestartByRun(finding: Finding, scene: Scene): boolean {
+  const member = findMember(finding);
+  if (member === null || !isSharedMessage(finding, "KeepsRestarting") || hasCrashed(member, scene)) return false;
+  return wasEndedByRun({ member, noticedAtMs: scene.assessment.takenAt }, scene);
 }
 
 /** An exit counts while its log is being read, which takes a few seconds at most. */

@@ -1,8 +1,10 @@
 // What an approved run explains, and what it must not hide.
 import { describe, expect, it } from "vitest";
+import { isRestartByRun } from "../../../../../main/monitor/problems/work/proof";
 import {
   aged,
   ago,
+  buildScene,
   exitOf,
   explain,
   findingOn,
@@ -160,4 +162,20 @@ describe("an outage during a run", () => {
     expect(judge(summary)).toBe("alerts");
     expect(judge({ ...summary, code: "platform/DependencyDown" }, outage())).toBe("alerts");
   });
+});
+
+describe("a server whose process has changed twice within a minute", () => {
+  const loop = findingOn("b", { code: "db/KeepsRestarting", kind: "start-failure" });
+  const restartOf = (member, secondsAgo) => {
+    const step = { postconditions: [{ code: "db/holds.stopped", facts: { member } }] };
+    return runOn(member, { step, state: "done", startedAt: ago(secondsAgo + 2), endedAt: ago(secondsAgo) });
+  };
+
+  it.each([
+    ["is in no crash loop if a run has just restarted it", loop, { runs: [restartOf("b", 5)] }, true],
+    ["is in one if that goes on", loop, { runs: [restartOf("b", 40)] }, false],
+    ["is in one if the run restarted another server", loop, { runs: [restartOf("c", 5)] }, false],
+    ["is in one if the run only started it", loop, { runs: [runOn("b", { step: { postconditions: [] } })] }, false],
+    ["keeps its other findings", { ...loop, code: "db/NotRunning" }, { runs: [restartOf("b", 5)] }, false],
+  ])("%s", (_, finding, known, expected) => expect(isRestartByRun(finding, buildScene(known))).toBe(expected));
 });
