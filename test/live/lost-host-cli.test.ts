@@ -25,6 +25,7 @@ it.skipIf(checkLabRequirements("redis-replication") !== null)(
     );
     await cli(...remove, "--gone");
     expect(await cli("status", "my orders")).not.toMatch(new RegExp(`^${leader} |not fenced`, "m"));
+    expect(await cli("status", "my orders", "--json")).not.toContain("FenceUnmonitored");
   },
 );
 

@@ -18,7 +18,7 @@ import { getSavedLogins } from "../inventory/logins";
 
 /** The fences that a failover has left for hosts that it could not reach. */
 export interface PendingFences {
-  listMembers(cluster: Cluster): readonly string[];
+  listMembers(cluster: Cluster): Promise<readonly string[]>;
   /** Tells every installation that these members need no fence any more. */
   drop(cluster: Cluster, members: readonly string[]): Promise<void>;
 }
@@ -69,7 +69,7 @@ export function createRediscoveryHandlers(
       ...merged.problems,
       ...reached.flatMap((node) => explainNotAdded(node, merged, clusters)),
     ];
-    return { ...found, problems, changes: [...merged.changes], unfenced: [...fences.listMembers(saved)] };
+    return { ...found, problems, changes: [...merged.changes], unfenced: [...(await fences.listMembers(saved))] };
   }
 
   async function apply({ discoveryId, remove, isGone }: RequestInput<"discovery:apply">): Promise<void> {
@@ -77,7 +77,7 @@ export function createRediscoveryHandlers(
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", createMessage("discover/result-expired"));
     const saved = editing.getCluster(clusterId);
-    const unfenced = fences.listMembers(saved).filter((member) => remove.includes(member));
+    const unfenced = (await fences.listMembers(saved)).filter((member) => remove.includes(member));
     if (unfenced.length > 0 && isGone !== true)
       throw new RequestError("refused", createMessage("discover/remove-unfenced", { members: unfenced.join(", ") }));
     await refuseWhileAnswering(deps, saved, unfenced);

@@ -86,7 +86,11 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
 
 function describePendingFences({ fences, facts }: HandlerDeps): PendingFences {
   return {
-    listMembers: (cluster) => fences.listUnsettled(cluster).map(({ member }) => member),
+    listMembers: async (cluster) => {
+      // A command that does not poll has not read the hosts' records yet.
+      await facts.refresh(cluster);
+      return fences.listUnsettled(cluster).map(({ member }) => member);
+    },
     drop: async (cluster, members) => {
       const dropped = fences.listUnsettled(cluster).filter(({ member }) => members.includes(member));
       if (dropped.length > 0) await facts.closeFacts(cluster, dropped.map(getFenceKey));

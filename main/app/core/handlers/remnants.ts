@@ -10,7 +10,11 @@ import type { HandlerDeps } from "./handler-deps";
 
 export async function listRemnants(deps: HandlerDeps, cluster: Cluster): Promise<Remnant[]> {
   const { clusterId } = cluster;
-  const [{ members }, copies] = await Promise.all([deps.startChecks.read(cluster), deps.copies.refresh(clusterId)]);
+  const [{ members }, copies] = await Promise.all([
+    deps.startChecks.read(cluster),
+    deps.copies.refresh(clusterId),
+    deps.facts.refresh(cluster),
+  ]);
   const runs = deps.runner.runs(clusterId);
   const canary: Remnant = { kind: "canary", subject: "", text: createMessage("recovery/remnant.canary") };
   return [
