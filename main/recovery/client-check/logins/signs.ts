@@ -31,7 +31,7 @@ export function followLogins(readLog: () => Promise<LogExcerpt>): (poll: LoginPo
   let logged: readonly LoginRefusal[] | null = null;
   let readAtMs: number | null = null;
   let pauseMs = logPausesMs.least;
-  let wasLost = false;
+  let lostAtMs: number | null = null;
 
   function noteCount({ refusedCount }: ClientAccess, atMs: number): void {
     const count = refusedCount === undefined || lastCount === undefined ? 0 : refusedCount - lastCount;
@@ -56,8 +56,8 @@ export function followLogins(readLog: () => Promise<LogExcerpt>): (poll: LoginPo
   return async (poll) => {
     const { access, now, loss, isReported } = poll;
     noteCount(access, now.atMs);
-    if (isAnythingLost(loss) && !wasLost) pauseMs = logPausesMs.least / 2;
-    wasLost = isAnythingLost(loss);
+    if (isAnythingLost(loss) && lostAtMs === null) pauseMs = logPausesMs.least / 2;
+    lostAtMs = isAnythingLost(loss) ? (lostAtMs ?? now.atMs) : null;
     if (access.parseRefusal !== undefined && isLogDue(poll)) {
       logged = parseRefusals(await readLog(), access.parseRefusal);
       readAtMs = now.atMs;
@@ -65,7 +65,7 @@ export function followLogins(readLog: () => Promise<LogExcerpt>): (poll: LoginPo
     }
     const recent = logged?.filter(({ atMs }) => now.atMs - atMs < recentMs) ?? [];
     const all = access.refusedCount === undefined ? (logged ?? []).map(({ atMs }) => ({ atMs, count: 1 })) : counted;
-    const isBurst = loss.isServing && !isReported && isSingleBurst(all, now.atMs);
+    const isBurst = !isReported && isBurstOfStall(all, poll, lostAtMs);
     return {
       now,
       loss,
@@ -89,10 +89,19 @@ function parseRefusals(
   });
 }
 
-/** A server that has stalled counts the logins that gave up all at once, when it serves again. A refused client keeps trying. */
-function isSingleBurst(refusals: readonly CountedRefusals[], nowMs: number): boolean {
-  const recent = refusals.filter(({ atMs }) => nowMs - atMs < 1.5 * recentMs);
-  return (recent.at(-1)?.atMs ?? 0) - (recent[0]?.atMs ?? 0) < burstMs;
+/**
+ * A server that has stalled counts the logins that gave up all at once, when it serves again. A refused client keeps trying.
+ * So a single burst counts only if the traffic has left with it.
+ */
+function isBurstOfStall(
+  refusals: readonly CountedRefusals[],
+  { now, loss }: LoginPoll,
+  lostAtMs: number | null,
+): boolean {
+  const recent = refusals.filter(({ atMs }) => now.atMs - atMs < 1.5 * recentMs);
+  const firstAtMs = recent[0]?.atMs ?? 0;
+  const wasLostEarlier = lostAtMs !== null && firstAtMs - lostAtMs >= burstMs;
+  return (loss.isServing || wasLostEarlier) && (recent.at(-1)?.atMs ?? 0) - firstAtMs < burstMs;
 }
 
 /**

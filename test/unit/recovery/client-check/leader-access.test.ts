@@ -139,3 +139,18 @@ it("does not blame a single burst of counted refusals for a job that has ended",
   expect(await poll(1, busy, { refusal: wrongPassword("shop") })).toEqual([null]);
   expect(await poll(9, busy)).toEqual([null]);
 });
+
+it("does not blame the burst that ends a stall for the traffic that the stall took", async () => {
+  const { poll } = watchLeader({ isCounted: true });
+  await poll(6, busy);
+  await poll(8, idle);
+  expect(await poll(1, idle, { refusal: wrongPassword("shop") })).toEqual([null]);
+  expect(await poll(9, busy)).toEqual([null]);
+});
+
+it("reports an application that comes back from a pause with a wrong password", async () => {
+  const { poll } = watchLeader({ isCounted: true });
+  await poll(6, busy);
+  await poll(4, idle);
+  expect(await poll(3, idle, { refusal: wrongPassword("shop") })).toEqual([null, none]);
+});
