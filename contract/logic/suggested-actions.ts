@@ -138,14 +138,17 @@ function keepOneWayBack(
 /** The objection to a way back whose trial plan has not been made yet. */
 export const trialDueCode = "recovery/trial-due";
 
-/** Suggests one failover: the first that can run, or else the riskiest, whose objections no attestation removes. */
+/**
+ * Suggests one failover: the first that can run, or else the riskiest, whose objections no attestation removes. Going on
+ * without a lost majority counts as one, since its plan asks for the same proof.
+ */
 function suggestFailover(
   finding: Finding,
   findings: readonly Finding[],
   recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
   const failovers = recoveries
-    .filter((offer) => hasRecoveryTrait(offer, "failover") && offer.answers.includes(finding.code))
+    .filter((offer) => hasRecoveryTrait(offer, "failover", "forces-quorum") && offer.answers.includes(finding.code))
     .flatMap((offer) => toSuggestion(offer, finding, findings) ?? []);
   const open = failovers.find(({ objections }) => objections.length === 0);
   const chosen = open ?? failovers.toSorted((one, other) => one.risk.localeCompare(other.risk)).at(-1);

@@ -59,6 +59,8 @@ export type RoleTrait =
 export type RecoveryTrait =
   /** Replaces a leader that has failed. The `failover` command runs the engine's first such recovery. */
   | "failover"
+  /** Lets the survivors of a lost majority serve without it. */
+  | "forces-quorum"
   /** Replaces a working leader. The `switchover` command runs the first such recovery. */
   | "switchover"
   /** Takes every lead from its target, in a cluster without a single leader. It stands in for a switchover. */

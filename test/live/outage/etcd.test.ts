@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { openOutageSite, type OutageTarget } from "./site";
 
@@ -37,6 +38,11 @@ describe.skipIf(checkLabRequirements("etcd") !== null)("outages of etcd", { time
   it("live: etcd / continue-without-lost: one member goes on, and the others are fenced and replaced", async () => {
     const site = await openOutageSite(target, true);
     await site.loseHosts("e3", ["e1", "e2"]);
+    await site.console.until(({ findings, recoveries }) =>
+      findings.some((one) =>
+        listSuggestedActions(one, findings, recoveries).some(({ action }) => action === "etcd/continue-without-lost"),
+      ),
+    );
     expect
       .soft(await site.recover("continue-without-lost"))
       .toMatch(/^R3 outage.attestation\(e1, e2\).*forced-keeps-members/);

@@ -67,6 +67,7 @@ export function createContinueAction<S, M extends ServerOnHost>(
     isUnreachable(voter) || (needsDataToVote && voter.memberState.kind === "stopped");
   return {
     action: `${engine}/continue-without-lost`,
+    traits: ["forces-quorum"],
     baseEffect: "possible-loss",
     ordersStarts: true,
     answers,
