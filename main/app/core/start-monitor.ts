@@ -64,7 +64,12 @@ export function startMonitor(
     isWatching: core.watch,
     listMaintenance: facts.listMaintenance,
     listUnfenced: (cluster) =>
-      listUnfenced(cluster).map(({ member, node, failover }) => ({ member, node, successor: failover.target })),
+      listUnfenced(cluster).map(({ member, node, failover }) => ({
+        member,
+        node,
+        successor: failover.target,
+        replacedAtMs: failover.approvedAt,
+      })),
     isFence: (cluster, action) => isFenceAction(getEngineForCluster(cluster), action),
     readPlatform: (assessment) =>
       readPlatformCircumstances({ ...context, monitor, isRecovering, findPlatformRun }, assessment),

@@ -18,6 +18,7 @@ export interface UnfencedLeader {
   readonly member: string;
   readonly node: string;
   readonly successor: string;
+  readonly replacedAtMs: number;
 }
 
 export interface PlatformCircumstances {

@@ -14,13 +14,13 @@ const pollDelayMs = 30_000;
 
 /** Lists the old leaders that cannot be read yet. Once one can, it is fenced or is a second leader, and has that finding. */
 export function listUnfinishedFailovers({ unfenced, assessment, memory, events }: Scene): Finding[] {
-  return unfenced.flatMap(({ member, node, successor: target }) => {
+  return unfenced.flatMap(({ member, node, successor: target, replacedAtMs }) => {
     const server = assessment.members.find((one) => one.member === member);
     const absence = memory.absences.get(member);
     if (server?.role.state !== "missing" || absence === undefined) return [];
-    // Someone may have rebuilt it by hand while no fence was waiting.
+    // Someone may have rebuilt it by hand while no fence was waiting. A lost voter was a follower before, too.
     const last = events.servers.find((one) => one.member === member);
-    if (last !== undefined && !last.isLeader && !last.isStopped) return [];
+    if (last !== undefined && last.seenAtMs > replacedAtMs && !last.isLeader && !last.isStopped) return [];
     // A cluster that continues without its lost servers has no single successor.
     const isServer = assessment.members.some((one) => one.member === target);
     const successor = isServer ? target : assessment.name;

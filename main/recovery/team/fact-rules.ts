@@ -73,12 +73,18 @@ export function listAllPendingFences({
   const own = listPendingFences(runs).filter(
     (fence) => !facts.trusted.some(({ key, isClosed }) => isClosed && key === getFenceKey(fence)),
   );
-  const shared = listOpenFacts(facts.trusted, "fence").flatMap(({ key, operator, computer, content }) => {
+  const shared = listOpenFacts(facts.trusted, "fence").flatMap(({ key, at, operator, computer, content }) => {
     const { runId, action } = content;
     const found = resolveMemberReference(cluster, machines, content.member);
     if (found === null || runs.some((run) => run.runId === runId)) return [];
     const target = resolveMemberReference(cluster, machines, content.successor)?.member ?? "";
-    const failover = { runId, clusterId: cluster.clusterId, operator: `${operator}@${computer}`, target };
+    const failover = {
+      runId,
+      clusterId: cluster.clusterId,
+      operator: `${operator}@${computer}`,
+      target,
+      approvedAt: at,
+    };
     return [{ action, member: found.member, node: found.node, failover, factKey: key }];
   });
   return [...own, ...shared];

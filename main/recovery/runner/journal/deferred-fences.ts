@@ -6,7 +6,7 @@ import { wasStepSent } from "./run-state";
  * operator approved the fencing together with the failover.
  */
 export interface OldLeaderAwaitingFencing extends ServerAwaitingFencing {
-  readonly failover: Pick<RunRecord, "runId" | "clusterId" | "operator" | "target">;
+  readonly failover: Pick<RunRecord, "runId" | "clusterId" | "operator" | "target" | "approvedAt">;
   /** The key of the record on the hosts, if another installation ran the failover. */
   readonly factKey?: string;
 }

@@ -81,7 +81,7 @@ describe("a host with an unreadable server", () => {
 });
 
 describe("a failover whose old leader cannot be read", () => {
-  const unfenced = [{ member: "b", node: "b", successor: "c" }];
+  const unfenced = [{ member: "b", node: "b", successor: "c", replacedAtMs: 100 }];
   const judgeAfter = (servers, b = "lost") =>
     judge([], { b }, { unfenced, events: { ...noCircumstances.events, servers } }).findings;
 
@@ -103,6 +103,13 @@ describe("a failover whose old leader cannot be read", () => {
   it.each([
     ["stays so if it was last seen stopped", { member: "b", isLeader: false, isStopped: true }, "lost", 1],
     ["or if only another server was seen as a replica", { member: "a", isLeader: false, isStopped: false }, "lost", 1],
+    [
+      "or if it was a follower before the run",
+      { member: "b", isLeader: false, isStopped: false, seenAtMs: 90 },
+      "lost",
+      1,
+    ],
+    ["ends if it was a replica since", { member: "b", isLeader: false, isStopped: false, seenAtMs: 110 }, "lost", 0],
     ["leaves a stopped server to its own finding", { member: "b", isLeader: true, isStopped: true }, "stopped", 0],
   ])("%s", (_, last, state, count) => expect(judgeAfter([last], state)).toHaveLength(count));
 });

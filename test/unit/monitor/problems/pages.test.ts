@@ -226,7 +226,8 @@ it("advises against starting a server that has been down since its fence", () =>
   const stopped = see("postgresql/old-primary-stopped", 20).findings.find(({ kind }) => kind === "stopped");
   const advise = (endedAt) => {
     const fence = { ...switchover, traits: [], state: "done", target: stopped.subject.member, endedAt };
-    return getFindingMessage(markFenced(stopped, { runs: [fence], isFence: () => true }), () => true, "remedy").code;
+    const scene = { runs: [fence], isFence: () => true, events: emptyEventRecord };
+    return getFindingMessage(markFenced(stopped, scene), () => true, "remedy").code;
   };
   expect([advise(beganMs), advise(beganMs - 600_000)]).toEqual(["assess/stays-fenced", `${stopped.code}.remedy`]);
 });

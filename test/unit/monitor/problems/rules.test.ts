@@ -147,14 +147,14 @@ describe("a host that cannot be reached", () => {
   it.each([
     ["cannot be read", ["a"], { isLeader: true }, 1],
     ["can be read again", [], { isLeader: true }, 0],
-    ["was last seen as a replica", ["a"], { isLeader: false, isStopped: false }, 0],
+    ["was last seen as a replica", ["a"], { isLeader: false, isStopped: false, seenAtMs: 2 }, 0],
   ])("keeps its failover open unless it is settled: the old leader %s", (_, unread, last, count) => {
     const memory = { absences: new Map([["a", { sinceMs: 0 }]]) };
     const scene = createScene({
       unread,
       memory,
       servers: [{ member: "a", ...last }],
-      unfenced: [{ member: "a", node: "a", successor: "b" }],
+      unfenced: [{ member: "a", node: "a", successor: "b", replacedAtMs: 1 }],
     });
     expect(listUnfinishedFailovers(scene)).toHaveLength(count);
   });
