@@ -29,6 +29,8 @@ import type { ServiceRecord } from "./service-record";
 
 interface FindingEpisode extends TimeInterval {
   readonly finding: Finding;
+  /** The last poll that did not show it. */
+  readonly previousPollMs?: number | undefined;
 }
 
 /** What the incidents of a record are built from. */
@@ -80,7 +82,7 @@ function isDisrupted(one: ServiceInterval): boolean {
 
 function collectEvidence(record: ServiceRecord): Evidence {
   const findings = record.episodes.flatMap(({ told, fromMs, untilMs }) =>
-    told.kind === "finding" ? { fromMs, untilMs, finding: told.finding } : [],
+    told.kind === "finding" ? { fromMs, untilMs, finding: told.finding, previousPollMs: told.previousPollMs } : [],
   );
   return {
     ...record,
@@ -279,9 +281,12 @@ function listFailuresAtStart(
   const isMoment = fromMs === untilMs;
   // An event says itself which server failed. One that failed shortly before has nothing to do with it.
   if (isMoment && graveEvents.some((one) => one.fromMs === fromMs)) return [];
+  // Unlike a lost host, a stop is shown by the next poll. So a server that a poll found running afterwards is not the cause.
+  const ranAfterwards = ({ finding, previousPollMs = 0 }: FindingEpisode): boolean =>
+    finding.kind === "stopped" && previousPollMs > untilMs;
   const failures = findings
     .filter((one) => isServerFailure(one.finding) && Math.abs(one.fromMs - fromMs) <= hostDelayMs)
-    .filter((one) => one.untilMs >= fromMs || isMoment);
+    .filter((one) => isMoment || (one.untilMs >= fromMs && !ranAfterwards(one)));
   // A server that was seen to stop explains the outage, so what fails after its end is another matter.
   const isExplained = failures.some(
     (one) => one.finding.kind === "stopped" && one.fromMs >= fromMs && one.fromMs < untilMs,

@@ -25,6 +25,7 @@ import { addRunTraits, judgeHistory } from "../../base/migrations/judge-history"
 import { summarizePeriod } from "../../../../contract/logic/history/period";
 import { listHealthSpans } from "../../../../contract/logic/history/health-spans";
 
+const stoppedStandby = "postgresql/standby-stopped";
 const startMs = Date.UTC(2026, 3, 12, 2);
 const at = (seconds: number): number => startMs + seconds * 1_000;
 const has = (code: string): boolean => code in catalogues.en;
@@ -160,6 +161,18 @@ describe("an incident", () => {
   it("is not blamed on a server that stopped after its end", () => {
     const past = replay({ 0: healthy, 5: "postgresql/two-primaries", 11: healthy, 13: "postgresql/standby-stopped" });
     expect(JSON.stringify(describeAll([past])[0].summary)).not.toContain("incident/what.stopped");
+  });
+
+  it.each([
+    ["is blamed on a stop that the next poll shows", { 0: healthy, 10: stoppedStandby }, "postgresql/ServerStopped"],
+    ["is not blamed on a server that ran after it", { 0: healthy, 10: healthy, 40: stoppedStandby }, undefined],
+  ])("of a few seconds %s", (_, polls, code) => {
+    const past = replay({ ...polls, 50: healthy });
+    const pause = { fromMs: at(3), untilMs: at(6), end: "over", told: { kind: "pause", service: "none" } };
+    const [{ parts }] = groupIncidents([
+      { ...past, history: { ...past.history, episodes: [...past.history.episodes, pause] } },
+    ]);
+    expect(parts[0].outage.cause?.code).toBe(code);
   });
 
   it("has one length in its sentence, the list and the report", () => {
