@@ -26,13 +26,24 @@ export function computeSlotGrowth(
   if (before.kind !== "value" || now.kind !== "value") return new Map();
   const spanMs = now.evidence.takenAt - before.evidence.takenAt;
   if (spanMs < minGrowthWindowMs) return new Map();
-  const previousBytes = new Map(before.value.map(({ name, retainedBytes }) => [name, retainedBytes]));
+  const earlier = new Map(before.value.map((slot) => [slot.name, slot]));
   return new Map(
-    now.value.flatMap(({ name, retainedBytes }) => {
-      const from = previousBytes.get(name) ?? null;
-      return from === null || retainedBytes === null ? [] : [[name, ((retainedBytes - from) / spanMs) * 1000] as const];
+    now.value.flatMap((slot) => {
+      const bytes = measureGrowthBytes(earlier.get(slot.name), slot);
+      return bytes === null ? [] : [[slot.name, (bytes / spanMs) * 1000] as const];
     }),
   );
+}
+
+/**
+ * A slot grows no faster than WAL is written. One that is created again under its name, as Patroni does when a member
+ * restarts, begins at the last checkpoint and retains more at once.
+ */
+function measureGrowthBytes(before: ReplicationSlot | undefined, now: ReplicationSlot): number | null {
+  if (before?.retainedBytes == null || now.retainedBytes === null) return null;
+  const writtenBytes =
+    before.walPosition === null || now.walPosition === null ? Infinity : now.walPosition - before.walPosition;
+  return Math.min(now.retainedBytes - before.retainedBytes, writtenBytes);
 }
 
 /**

@@ -102,6 +102,8 @@ export interface ReplicationSlot {
   /** The slot's wal_status: `reserved`, `extended`, `unreserved` or `lost`. Null if the slot was never used. */
   readonly walStatus: string | null;
   readonly retainedBytes: number | null;
+  /** The end of the server's WAL, in bytes. */
+  readonly walPosition: number | null;
   /** True for a failover slot that the standby synchronizes from the primary (PostgreSQL 17 and newer). */
   readonly isSynced: boolean;
   /**
@@ -118,7 +120,7 @@ export interface ReplicationSlot {
  */
 const slotsSql = `SELECT slot_name, slot_type, active, pg_wal_lsn_diff(w.lsn, restart_lsn) AS retained_bytes,
  coalesce(to_jsonb(s) ->> 'wal_status', CASE WHEN restart_lsn IS NOT NULL THEN 'reserved' END) AS wal_status,
- to_jsonb(s) ->> 'safe_wal_size' AS safe_wal_size, to_jsonb(s) ->> 'synced' AS synced
+ to_jsonb(s) ->> 'safe_wal_size' AS safe_wal_size, to_jsonb(s) ->> 'synced' AS synced, pg_wal_lsn_diff(w.lsn, '0/0') AS wal_position
 FROM pg_replication_slots s,
  (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn) w ORDER BY slot_name`;
 
@@ -129,7 +131,8 @@ function parseSlots(text: string): readonly ReplicationSlot[] {
     isActive: row.flag("active"),
     walStatus: row.textOrNull("wal_status"),
     retainedBytes: row.numberOrNull("retained_bytes"),
-    // The `synced` column is missing before PostgreSQL 17 and in older recorded test fixtures.
+    // Older recordings lack the next two columns.
+    walPosition: row.has("wal_position") ? row.numberOrNull("wal_position") : null,
     isSynced: row.has("synced") && row.textOrNull("synced") === "true",
     bytesUntilLost: row.numberOrNull("safe_wal_size"),
   }));
