@@ -24,10 +24,7 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
 
     const rehearsal = await approve("rehearse", "c", "p2");
     expect(rehearsal.run.interruptions).toMatchObject([{ isByCanary: true }, { isByCanary: true }]);
-    // A busy machine can delay a commit for seconds before the rehearsal, which the canary rightly records.
-    const [{ approvedAt }] = rehearsal.run.runs;
-    const isEarlierStall = ({ untilMs, title }) => untilMs < approvedAt && title.code !== "postgresql/ServerStopped";
-    expect((await readJson("incidents")).incidents.filter((one) => !isEarlierStall(one))).toEqual([]);
+    expect((await readJson("incidents")).incidents).toEqual([]);
     expect(listFired()).toEqual([]);
 
     // The standbys are stopped, so that only the primary has the canary's next writes.
