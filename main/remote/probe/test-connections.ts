@@ -26,7 +26,6 @@ export async function testConnections(access: HostSshClient, { targets, protocol
   return (await Promise.all(lines)).join("");
 }
 
-/** Silence counts only if the host answers before and after the wait, which rules out a slow SSH connection. */
 export async function testConnection(
   access: HostSshClient,
   { host, port }: ConnectionTarget,
@@ -40,11 +39,19 @@ export async function testConnection(
       return "connected";
     }, classifyDialError)
     .then((outcome) => (dial.outcome = outcome));
-  const isTimed = (await isDialling(access)) && !(await settlesWithin(dialled, unansweredMs));
-  const isUnanswered = isTimed && (await isDialling(access));
+  const isUnanswered = await staysUnanswered(access, dialled, unansweredMs);
   // A command that exited before the greeting is over would count towards blocking the host.
   if (dial.closed !== undefined) await settlesWithin(dial.closed, greetingMs);
   return dial.outcome ?? (isUnanswered ? "unanswered" : "unknown");
+}
+
+/**
+ * Returns true if a request through the host gets no answer for `ms`. Silence counts only if the host itself answers
+ * before and after the wait, which rules out a slow SSH connection and a pause of this process.
+ */
+export async function staysUnanswered(host: HostSshClient, request: Promise<unknown>, ms: number): Promise<boolean> {
+  const answersFirst = (): Promise<boolean> => Promise.race([request.then(() => false), isDialling(host)]);
+  return (await answersFirst()) && !(await settlesWithin(request, ms)) && (await answersFirst());
 }
 
 export function classifyDialError(error: unknown): ConnectionOutcome {

@@ -2,7 +2,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { CanaryLane, CanarySender, CanaryServer } from "../../../engines/api/clients";
 import { settlesWithin } from "../../../base/settles-within";
-import { isDialling } from "../../../remote/probe/test-connections";
+import { staysUnanswered } from "../../../remote/probe/test-connections";
 import type { ServiceClient } from "../../../remote/probe/wire/wire";
 import type { HostSshClient } from "../../../remote/ssh/access";
 import { SshError } from "../../../remote/ssh/ssh-error";
@@ -84,14 +84,10 @@ export function createPathPool(deps: PathDeps): PathPool {
     return Object.assign(send, { tester: path.tester });
   }
 
-  /**
-   * Silence counts only from the testing host's own answer on, which rules out Evenkeel's connection. When that returns,
-   * the host answers a moment before the request that has waited with it.
-   */
+  /** Most requests are answered at once, so the testing host is asked only about a late one. */
   async function confirmStall({ tester }: Path, request: Promise<unknown>): Promise<boolean> {
     if (await settlesWithin(request, stallMs.beforeAsking)) return false;
-    const isAnswering = await Promise.race([isDialling(deps.getHost(tester)), request.then(() => false)]);
-    return isAnswering && !(await settlesWithin(request, stallMs.afterAnswer));
+    return staysUnanswered(deps.getHost(tester), request, stallMs.afterAnswer);
   }
 
   return {

@@ -18,14 +18,15 @@ async function startCanary({ clientAddress, isCache, loginMs = 0 } = {}) {
   const getHost = (node) => ({
     node,
     state: () => ({ state: site.hostsOff?.includes(node) ? "broken" : "ready" }),
-    read: () => (site.isSshSilent ? wait(60_000) : Promise.resolve()),
+    read: () => (site.isSshSilent ? wait(60_000) : (site.heldAnswers?.then(() => wait(1)) ?? Promise.resolve())),
   });
   const loggedIn = new Set();
   async function call({ node: from }, { to }, deadlineMs) {
     if (loginMs > 0 && !loggedIn.has(from + to)) await wait(loginMs);
     loggedIn.add(from + to);
     const answer = site.isSshSilent ? "silent" : site.answer(from, to);
-    await wait(answer === "silent" ? deadlineMs : 5);
+    await wait(answer === "silent" ? deadlineMs : (site.latencyMs ?? 5));
+    await site.heldAnswers;
     if (answer === "refused") throw new SshError("dial-refused", from, { problem: "Connection refused" });
     if (answer !== "ok") throw new ServiceProtocolError(answer, {});
   }
@@ -82,6 +83,15 @@ it.each(["refused", "silent"])("measures an outage until a successor writes, if 
 
 it("does not take its own first login for a pause", async () => {
   const { canary, listSeconds } = await startCanary({ loginMs: 2_400 });
+  expect([canary.getStatus().state, listSeconds()]).toEqual(["writing", []]);
+});
+
+it("records no downtime if Evenkeel's connections stall while a slow answer is on its way", async () => {
+  const { site, canary, listSeconds } = await startCanary();
+  site.latencyMs = 700;
+  await pass(1.1);
+  Object.assign(site, { latencyMs: 5, heldAnswers: wait(3_000) });
+  await pass(10);
   expect([canary.getStatus().state, listSeconds()]).toEqual(["writing", []]);
 });
 
