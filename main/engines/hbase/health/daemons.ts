@@ -110,6 +110,7 @@ const serverFindings = {
   "hbase/RegionServerDead": {
     level: "degraded",
     kind: "other",
+    traits: ["run-effect"],
     consequences: [],
     checks: regionServerDeadChecks,
     find: eachServer(({ isListedDead, memberState }) =>

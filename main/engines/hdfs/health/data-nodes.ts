@@ -14,6 +14,7 @@ export const dataNodeFindings = {
   "hdfs/DataNodeDead": {
     level: "degraded",
     kind: "unresponsive",
+    traits: ["run-effect"],
     consequences: ["replication-stops now"],
     checks: [checkHostReachable, checkRegistration],
     find: createDataNodeHealthRule(({ isDead, state, silentMs }, isDown) =>

@@ -47,6 +47,7 @@ export const nodeManagerFindings = {
   // A NodeManager that is stopped or hung has its own finding, so it is not also reported as lost.
   "yarn/NodeManagerLost": {
     level: "degraded",
+    traits: ["run-effect"],
     consequences: ["work-ended now"],
     checks: [checkHostReachable, checkRegistration],
     find: createNodeManagerRule(({ state }, isDown) => (state === "LOST" && !isDown ? {} : null)),

@@ -134,6 +134,7 @@ export const clusterFindings = {
   },
   "patroni/NotListed": {
     level: "degraded",
+    traits: ["run-effect"],
     consequences: [],
     checks: [checkHostReachable, ...storeChecks],
     find: createMemberRule((member, { view }) => (view !== null && member.listed === null ? { of: "cluster" } : null)),

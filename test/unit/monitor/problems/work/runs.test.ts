@@ -1,5 +1,9 @@
 // What an approved run explains, and what it must not hide.
 import { describe, expect, it } from "vitest";
+import { daemonFindings } from "../../../../../main/engines/hbase/health/daemons";
+import { dataNodeFindings } from "../../../../../main/engines/hdfs/health/data-nodes";
+import { clusterFindings } from "../../../../../main/engines/postgresql/patroni/health/cluster";
+import { nodeManagerFindings } from "../../../../../main/engines/yarn/health/node-managers";
 import { isRestartByRun } from "../../../../../main/monitor/problems/work/proof";
 import {
   aged,
@@ -69,6 +73,17 @@ describe("a step on one server", () => {
     const switchover = { traits: ["switchover"] };
     expect(during(lagging("c"), switchover)).toBe("run");
     expect(during(lagging("c", { level: "unknown" }), switchover)).toBe("run");
+  });
+
+  it.each([
+    ["hdfs/DataNodeDead", dataNodeFindings],
+    ["yarn/NodeManagerLost", nodeManagerFindings],
+    ["hbase/RegionServerDead", daemonFindings],
+    ["patroni/NotListed", clusterFindings],
+  ])("explains %s while the new process has not registered yet", (code, declared) => {
+    const { kind = "other", traits = [], consequences } = declared[code];
+    const judge = (member) => during(findingOn(member, { code, kind, traits, consequences }));
+    expect([judge("b"), judge("c")]).toEqual(["run", "alerts"]);
   });
 
   it("explains no crash and no hang", () => {
