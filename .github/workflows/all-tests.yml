@@ -22,6 +22,7 @@ jobs:
             every-step,
             installations,
             jvm-installations,
+            jvm-month,
             long-runs,
             lost-hosts,
             months,
