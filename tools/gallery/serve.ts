@@ -1,15 +1,13 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { readFile } from "node:fs/promises";
-import { extname, join, resolve } from "node:path";
+import { extname, resolve } from "node:path";
 import react from "@vitejs/plugin-react";
-import { build } from "vite";
+import { build, type Plugin } from "vite";
 import { ipcRequests, type RequestName } from "../../contract/ipc/channels";
 import { shareHosts, type GalleryOptions } from "./options";
 import { recordedHandlers } from "./recorded-core";
 import { listRecordedClusterIds, replaceTemporaryPaths } from "./recorded-fleet";
 
-const outputDirectory = resolve("out/gallery");
 const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript",
@@ -25,17 +23,29 @@ export async function serveGallery(
   watchSource: boolean,
 ): Promise<{ readonly address: string; readonly close: () => void }> {
   let builds = 0;
+  // The files stay in memory, because galleries that run side by side would empty a shared directory under each other.
+  const files = new Map<string, string | Uint8Array>();
+  const keepFiles: Plugin = {
+    name: "keep-files",
+    generateBundle: {
+      order: "post",
+      handler: (_options, bundle) => {
+        for (const file of Object.values(bundle))
+          files.set(`/${file.fileName}`, file.type === "chunk" ? file.code : file.source);
+        builds += 1;
+      },
+    },
+  };
   await build({
     configFile: false,
     logLevel: "warn",
     root: resolve("tools/gallery"),
-    plugins: [react(), { name: "count-builds", writeBundle: () => void (builds += 1) }],
+    plugins: [react(), keepFiles],
     build: {
       target: "chrome130",
-      outDir: outputDirectory,
-      emptyOutDir: true,
+      write: false,
       minify: false,
-      watch: watchSource ? {} : null,
+      watch: watchSource ? { skipWrite: true } : null,
       rolldownOptions: { input: [resolve("tools/gallery/index.html"), resolve("tools/gallery/frame.html")] },
     },
   });
@@ -45,7 +55,7 @@ export async function serveGallery(
     else if (path === "/favicon.ico") response.end();
     else if (path.startsWith("/recorded/"))
       serveRecordedRequest(path.slice("/recorded/".length), httpRequest, response);
-    else void serveFile(path === "/" ? "/index.html" : path, response);
+    else serveFile(files, path === "/" ? "/index.html" : path, response);
   });
   // Assessing a case can block for longer than the default, and the server would then reset a connection in use.
   server.keepAliveTimeout = 0;
@@ -54,15 +64,10 @@ export async function serveGallery(
   return { address: `http://127.0.0.1:${port}/`, close: () => server.close() };
 }
 
-async function serveFile(path: string, response: ServerResponse): Promise<void> {
-  try {
-    const bytes = await readFile(join(outputDirectory, path));
-    response.setHeader("content-type", contentTypes[extname(path)] ?? "application/octet-stream");
-    response.end(bytes);
-  } catch {
-    response.statusCode = 404;
-    response.end();
-  }
+function serveFile(files: ReadonlyMap<string, string | Uint8Array>, path: string, response: ServerResponse): void {
+  if (files.has(path)) response.setHeader("content-type", contentTypes[extname(path)] ?? "application/octet-stream");
+  else response.statusCode = 404;
+  response.end(files.get(path));
 }
 
 /** Handles `POST /recorded/<request>`. The body holds the request's argument and the gallery options. */
