@@ -1,6 +1,6 @@
-import type { Page } from "@playwright/test";
+// Charts, maps, lists and the target picker respond to the user.
 import { expect as expectPage } from "@playwright/test";
-import { expect, it } from "vitest";
+import { aroundAll, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { buildClusterSummary } from "../../main/fleet/inventory/summary";
 import { formatDatetimeLocalValue } from "../../renderer/charts/time-model";
@@ -20,9 +20,27 @@ import { buildCaseAssessment, buildCaseCluster } from "../../tools/gallery/recor
 import { findAccessibilityProblems } from "./accessibility";
 
 const see = expectPage.configure({ timeout: 60_000 });
+let page, address;
+
+aroundAll((runTests) =>
+  withGallery(
+    async (...gallery) => {
+      [page, address] = gallery;
+      await page.setViewportSize({ width: 1280, height: 800 });
+      await runTests();
+    },
+    { clock: "real" },
+  ),
+);
+
+async function open(clusterId: string, tab: Tab, options = {}): Promise<void> {
+  const planRequest = { language: "en", colours: "light", clusterIds: [clusterId], run: null, ...options };
+  await page.goto(buildFrameUrl(address, planRequest, { kind: "cluster", clusterId, page: tab }));
+  await findPageContent(page).locator("section").first().waitFor();
+}
 
 /** Delivers an assessment to the open page, as the core does after a poll. */
-async function deliver(page: Page, assessment: Assessment): Promise<void> {
+async function deliver(assessment: Assessment): Promise<void> {
   const row = buildClusterSummary(buildCaseCluster(assessment.clusterId), assessment, null);
   await page.evaluate(
     (json) => {
@@ -35,7 +53,9 @@ async function deliver(page: Page, assessment: Assessment): Promise<void> {
   );
 }
 
-async function useTopology(page: Page): Promise<void> {
+it("the topology selects a server and opens its logs", async () => {
+  await open("postgresql/healthy", "overview");
+  await see(page.getByRole("heading", { name: "Healthy" })).toBeVisible();
   const panel = page.getByRole("region", { name: "Selected server" });
   await see(panel).toContainText("writes stop until an operator fails over to pg-2");
   await see(page.getByRole("group", { name: "Leader, redundancy and backups" })).toBeInViewport({ ratio: 1 });
@@ -45,9 +65,10 @@ async function useTopology(page: Page): Promise<void> {
   await panel.getByRole("button", { name: "More" }).click();
   await page.getByRole("menuitem", { name: "Logs of pg-3" }).click();
   await see(page.locator(".log-member").first()).toHaveText("pg-3");
-}
+});
 
-async function useActivity(page: Page): Promise<void> {
+it("Activity explains a slowdown in the chosen period and on the chosen server", async () => {
+  await open("postgresql/healthy", "activity");
   const sentence = page.locator(".verdict");
   await see(sentence).toContainText(/On pg-1, transactions took about \d+ times as long.*order_items_order_id_idx/);
   await see(page.getByRole("table", { name: "Running statements" }).getByRole("row").nth(1)).toContainText(
@@ -64,9 +85,10 @@ async function useActivity(page: Page): Promise<void> {
   await see(chart).toContainText("Not recorded");
   await page.getByRole("combobox", { name: "Server", exact: true }).selectOption("pg-2");
   await see(sentence).toContainText("pg-2 finished");
-}
+});
 
-async function actOnSlowRequests(page: Page): Promise<void> {
+it("Activity shows a limit, and offers to cancel the statements of a culprit", async () => {
+  await open("postgresql/healthy", "activity");
   const healthy = buildCaseAssessment("postgresql/healthy", getGalleryTimeMs() + 1);
   await page.evaluate(async (clusterId) => {
     const period = { fromMs: Date.now() - 3_600_000, untilMs: Date.now() };
@@ -83,7 +105,7 @@ async function actOnSlowRequests(page: Page): Promise<void> {
     limit: 1_000,
     forecast: { inMs: 2e8 },
   };
-  await deliver(page, {
+  await deliver({
     ...healthy,
     cycle: healthy.cycle + 1,
     findings: [
@@ -107,16 +129,17 @@ async function actOnSlowRequests(page: Page): Promise<void> {
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByTitle("Cancel the statements of checkout").click();
   await see(findActionsButton(page)).toHaveAttribute("aria-current", "page");
-}
+});
 
-async function useJobs(page: Page): Promise<void> {
+it("a job's menu opens its plan", async () => {
+  await open("flink/healthy", "jobs");
   await page.getByRole("button", { name: "Actions for count" }).click();
   await page.getByRole("menuitem", { name: /^Take a savepoint/ }).click();
   await see(findActionsButton(page)).toHaveAttribute("aria-current", "page");
   await see(page.getByRole("heading", { name: /^Take a savepoint/ })).toBeVisible();
-}
+});
 
-async function usePeriod(page: Page): Promise<void> {
+async function usePeriod(): Promise<void> {
   const enterHoursAgo = (label: string, hours: number) =>
     page.getByLabel(label, { exact: true }).fill(formatDatetimeLocalValue(getGalleryTimeMs() - hours * 3_600_000));
   const show = page.getByRole("button", { name: "Show this period" });
@@ -147,7 +170,8 @@ async function usePeriod(page: Page): Promise<void> {
   await see.poll(countPoints).toBeGreaterThan(19);
 }
 
-async function useMetrics(page: Page): Promise<void> {
+it("charts follow the period, zoom together and lead to the logs", async () => {
+  await open("postgresql/healthy", "overview");
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("textbox").fill("charts");
   await page.keyboard.press("ArrowDown");
@@ -161,7 +185,7 @@ async function useMetrics(page: Page): Promise<void> {
     Math.abs((await chart.locator(".time-plot").boundingBox())!.width - (await chart.boundingBox())!.width);
   await see.poll(measureOverhangPx).toBeLessThan(1.5);
 
-  await usePeriod(page);
+  await usePeriod();
   await page.getByRole("button", { name: "pg-1", exact: true }).click();
   await see(chart.locator(".chart-line")).toHaveCount(2);
 
@@ -194,9 +218,10 @@ async function useMetrics(page: Page): Promise<void> {
   await chart.locator(".time-plot").click();
   await see(page.getByRole("tab", { selected: true })).toHaveText("Logs");
   await see(page.getByText(/^Historical view as of /)).toBeVisible();
-}
+});
 
-async function useLargeKafka(page: Page): Promise<void> {
+it("2,000 topics and 200 brokers can be searched and sorted", async () => {
+  await open("kafka/healthy", "consistency");
   const small = buildCaseAssessment("kafka/healthy", getGalleryTimeMs());
   const topics = Array.from({ length: 2_000 }, (_, at) => ({
     topic: `topic-${at}`,
@@ -207,7 +232,7 @@ async function useLargeKafka(page: Page): Promise<void> {
     member: `k${at}`,
     amount: amount(at === 7 ? 400 : 150 + (at % 60)),
   }));
-  await deliver(page, {
+  await deliver({
     ...small,
     consistency: { ...small.consistency, partitions: { topics, details: [], evidence: "" } },
     balances: [{ ...small.balances[0]!, shares, verdict: "skewed" }],
@@ -235,9 +260,10 @@ async function useLargeKafka(page: Page): Promise<void> {
   await see(page.getByRole("rowheader").first()).toHaveText("k7");
   await page.screenshot({ path: "artifacts/gallery/balance-200.png" });
   expect(await findAccessibilityProblems(page)).toEqual([]);
-}
+});
 
-async function useRecoveries(page: Page): Promise<void> {
+it("Recovery asks before automatic failover, and picks a target", async () => {
+  await open("postgresql/healthy", "recovery");
   await page.getByText("Automatic recovery").first().click();
   const mode = page.getByRole("radiogroup", { name: /^Fail over when/ });
   await mode.getByText("On", { exact: true }).click();
@@ -254,9 +280,10 @@ async function useRecoveries(page: Page): Promise<void> {
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await offer.getByRole("button", { name: "Switch over to pg-3" }).click();
   await see(page.getByRole("heading", { name: "Switch over to pg-3" })).toBeVisible();
-}
+});
 
-async function useActionsMenu(page: Page): Promise<void> {
+it("the Actions menu opens one plan at a time", async () => {
+  await open("postgresql/healthy", "balance");
   const choose = async (...items: string[]): Promise<void> => {
     await findActionsButton(page).click();
     for (const name of items) await page.getByRole("menuitem", { name, exact: true }).click();
@@ -286,9 +313,10 @@ async function useActionsMenu(page: Page): Promise<void> {
   await findActionsButton(page).click();
   await page.getByRole("menuitem", { name: "Switch over", exact: true }).click();
   expect(await findAccessibilityProblems(page)).toEqual([]);
-}
+});
 
-async function useBalancer(page: Page): Promise<void> {
+it("the balancer's options are checked, and approved only as planned", async () => {
+  await open("hdfs/healthy-uneven", "balance");
   const estimate = page.getByRole("region", { name: "Space used on the DataNodes" });
   await see(estimate).toContainText("At least 4 s at 10 MiB/s per server.");
   const plan = estimate.getByRole("button", { name: /^Start the balancer/ });
@@ -307,21 +335,23 @@ async function useBalancer(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Update plan" }).click();
   await see(approve).toBeEnabled();
   await see(page.getByRole("main")).toContainText("balancer -threshold 7");
-}
+});
 
-async function useRunningMove(page: Page): Promise<void> {
+it("a running move shows its progress and can be paused", async () => {
+  await open("hdfs/balancing", "balance");
   const running = buildCaseAssessment("hdfs/balancing", Date.now());
   const move = { ...running.moves![0]!, leftBytes: 2 ** 30, first: { atMs: 0, leftBytes: 2 ** 32 }, leftMs: 7_200_000 };
-  await deliver(page, { ...running, moves: [move] });
+  await deliver({ ...running, moves: [move] });
   const moves = page.getByRole("region", { name: "Data being moved" });
   await see(moves).toContainText("75%, 1 GiB to go, about 2 h left");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await moves.getByRole("button", { name: "Pause" }).click();
   await see(page.getByRole("heading", { name: /^Stop the balancer on/ })).toBeVisible();
-}
+});
 
-async function useManyServers(page: Page): Promise<void> {
-  await deliver(page, buildManyServers(200));
+it("a list of 200 servers scrolls and filters", async () => {
+  await open("redis-cluster/healthy", "servers");
+  await deliver(buildManyServers(200));
   const table = page.getByRole("table", { name: "Servers" });
   await table.getByRole("rowgroup").press("End");
   await see(table.getByRole("rowheader").last()).toHaveText("r200");
@@ -330,9 +360,10 @@ async function useManyServers(page: Page): Promise<void> {
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByRole("searchbox").fill("r137");
   await see(table.getByRole("rowheader")).toHaveText(["r137"]);
-}
+});
 
-async function usePlatform(page: Page): Promise<void> {
+it("the platform leads to the cluster that caused a fault", async () => {
+  await open("hdfs/zookeeper-lost", "overview", platformOptions);
   await see(
     page.getByRole("alert").filter({ hasText: "Likely cause: coordination (ZooKeeper) is critical" }),
   ).toContainText("Affected: datalake.");
@@ -344,67 +375,45 @@ async function usePlatform(page: Page): Promise<void> {
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByRole("button", { name: "Open coordination" }).click();
   await see(page.getByRole("heading", { level: 1 })).toHaveText("coordination");
-}
+});
 
-it("charts, maps, lists and the target picker respond to the user", async () => {
-  await withGallery(
-    async (page, address) => {
-      await page.setViewportSize({ width: 1280, height: 800 });
-      const open = async (clusterId: string, tab: Tab, options = {}): Promise<void> => {
-        const planRequest = { language: "en", colours: "light", clusterIds: [clusterId], run: null, ...options };
-        await page.goto(buildFrameUrl(address, planRequest, { kind: "cluster", clusterId, page: tab }));
-        await findPageContent(page).locator("section").first().waitFor();
-      };
-      await open("postgresql/healthy", "overview");
-      await see(page.getByRole("heading", { name: "Healthy" })).toBeVisible();
-      await useTopology(page);
-      await useMetrics(page);
-      await open("flink/healthy", "jobs");
-      await useJobs(page);
-      await open("postgresql/healthy", "activity");
-      await useActivity(page);
-      await actOnSlowRequests(page);
-      await open("postgresql/primary-killed", "activity");
-      await see(page.getByRole("region", { name: /^May Evenkeel read/ })).toBeVisible();
-      await open("kafka/healthy", "consistency");
-      await useLargeKafka(page);
-      await open("kafka/healthy-2", "metrics");
-      await page.getByRole("button", { name: "Choose charts" }).click();
-      await page.getByRole("checkbox", { name: /^Bytes in/ }).check();
-      await see(page.getByRole("figure", { name: "Bytes in" }).locator(".chart-line")).toHaveCount(3);
-      await open("kafka/healthy", "metrics");
-      await page.getByRole("button", { name: "Choose charts" }).click();
-      await page.getByRole("checkbox", { name: /^Bytes out/ }).check();
-      await see(page.getByRole("figure", { name: "Bytes out" })).toContainText("does not report this value");
-      await open("postgresql/healthy", "balance");
-      await useActionsMenu(page);
-      await open("postgresql/healthy", "recovery");
-      await useRecoveries(page);
-      await open("hdfs/healthy-uneven", "balance");
-      await useBalancer(page);
-      await open("hdfs/balancing", "balance");
-      await useRunningMove(page);
-      await open("redis-cluster/healthy", "servers");
-      await useManyServers(page);
-      await open("hdfs/zookeeper-lost", "overview", platformOptions);
-      await usePlatform(page);
-      await open("redis-cluster/shard-gone", "overview");
-      await see(page.getByRole("region", { name: "Now" }).getByRole("button", { name: /Start r1/ })).toBeVisible();
-      await page.evaluate(() => localStorage.setItem("looked-at", "1"));
-      await open("postgresql/primary-killed", "recovery", { run: "done", isAutomatic: true });
-      await page.getByRole("navigation").getByRole("button", { name: "Fleet" }).click();
-      await see(page.getByRole("listitem").filter({ hasText: "Started automatically: " })).toContainText("orders");
-      await page.screenshot({ path: "artifacts/gallery/fleet-automatic.png" });
-      await page.evaluate(() => localStorage.removeItem("looked-at"));
-      await open("postgresql/primary-killed", "recovery", { run: "undone" });
-      const receipt = page.getByRole("region", { name: "rolled back" });
-      await see(receipt.getByRole("heading")).toHaveText(/^Rolled back: /);
-      await see(receipt).not.toHaveAttribute("data-level", "ok");
-      await open("postgresql/primary-killed", "recovery", { run: "done", isUnverified: true });
-      const unverified = page.getByRole("region", { name: "done, not verified" });
-      await see(page.getByRole("heading", { name: /^Fail over to pg-2/ })).toContainText("done, not verified");
-      await see(unverified).not.toHaveAttribute("data-level", "ok");
-    },
-    { clock: "real" },
-  );
-}, 400_000);
+it("Activity asks before it reads statements", async () => {
+  await open("postgresql/primary-killed", "activity");
+  await see(page.getByRole("region", { name: /^May Evenkeel read/ })).toBeVisible();
+});
+
+it("a chosen chart is drawn, or says why it has no values", async () => {
+  await open("kafka/healthy-2", "metrics");
+  await page.getByRole("button", { name: "Choose charts" }).click();
+  await page.getByRole("checkbox", { name: /^Bytes in/ }).check();
+  await see(page.getByRole("figure", { name: "Bytes in" }).locator(".chart-line")).toHaveCount(3);
+  await open("kafka/healthy", "metrics");
+  await page.getByRole("button", { name: "Choose charts" }).click();
+  await page.getByRole("checkbox", { name: /^Bytes out/ }).check();
+  await see(page.getByRole("figure", { name: "Bytes out" })).toContainText("does not report this value");
+});
+
+it("a lost shard offers the start of its server", async () => {
+  await open("redis-cluster/shard-gone", "overview");
+  await see(page.getByRole("region", { name: "Now" }).getByRole("button", { name: /Start r1/ })).toBeVisible();
+});
+
+it("Fleet lists a recovery that started automatically", async () => {
+  await page.evaluate(() => localStorage.setItem("looked-at", "1"));
+  await open("postgresql/primary-killed", "recovery", { run: "done", isAutomatic: true });
+  await page.getByRole("navigation").getByRole("button", { name: "Fleet" }).click();
+  await see(page.getByRole("listitem").filter({ hasText: "Started automatically: " })).toContainText("orders");
+  await page.screenshot({ path: "artifacts/gallery/fleet-automatic.png" });
+  await page.evaluate(() => localStorage.removeItem("looked-at"));
+});
+
+it("a run that was rolled back or not verified is not shown as a success", async () => {
+  await open("postgresql/primary-killed", "recovery", { run: "undone" });
+  const receipt = page.getByRole("region", { name: "rolled back" });
+  await see(receipt.getByRole("heading")).toHaveText(/^Rolled back: /);
+  await see(receipt).not.toHaveAttribute("data-level", "ok");
+  await open("postgresql/primary-killed", "recovery", { run: "done", isUnverified: true });
+  const unverified = page.getByRole("region", { name: "done, not verified" });
+  await see(page.getByRole("heading", { name: /^Fail over to pg-2/ })).toContainText("done, not verified");
+  await see(unverified).not.toHaveAttribute("data-level", "ok");
+});
