@@ -2,7 +2,7 @@ import type { MemberData } from "../../../api/safety";
 import { isEveryMemberEmpty } from "../../safety/total-loss";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning, toWarnings } from "../../../../../contract/model/warning";
-import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
+import { mergePartialRecoveryPlans, removeDuplicates, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { PlanLookup, RecoveryAction } from "../../../api/recovery";
 import type { EngineSafetyFacts } from "../../../api/safety";
 import type { ServerEngineId } from "../../messages";
@@ -107,6 +107,13 @@ function describeCandidate<S, M extends MemberWithProcess>(
   };
 }
 
+/** Names the members whose processes could not be read, and then the causes. */
+function describeUnseen(members: readonly MemberWithProcess[]): readonly Message[] {
+  if (members.length === 0) return [];
+  const causes = members.flatMap(({ liveness }) => (liveness.kind === "value" ? [] : [liveness.reason]));
+  return [createMessage("outage/unseen", { members: joinMembers(members) }), ...removeDuplicates(causes)];
+}
+
 function planStage<M extends MemberWithProcess>(
   stage: StartStage<M>,
   candidates: readonly StartCandidate<M>[],
@@ -116,9 +123,8 @@ function planStage<M extends MemberWithProcess>(
   const seen = candidates.filter(({ state }) => state !== "unknown");
   const described = stage.formatPosition ? seen : seen.filter(({ data }) => data.kind !== "present");
   const positions = rule.kind === "any" || isFormed ? [] : describePositions(described, stage.formatPosition);
-  const unseen = joinMembers(candidates.filter((one) => !seen.includes(one)));
   const reasons = [
-    ...(unseen === "" ? [] : [createMessage("outage/unseen", { members: unseen })]),
+    ...describeUnseen(candidates.filter((one) => !seen.includes(one)).map(({ server }) => server)),
     ...[...order.leftOut.values()].flat(),
   ];
   if (isRefused(order.verdict)) {
