@@ -12,6 +12,11 @@ const slotTimeLeftWatchMs = 24 * 60 * 60_000;
 const slotTimeLeftDegradedMs = 60 * 60_000;
 const diskTimeLeftDegradedMs = 24 * 60 * 60_000;
 const diskTimeLeftCriticalMs = 4 * 60 * 60_000;
+/**
+ * The default size of a WAL segment. A slot that retains less keeps at most one more file, and its growth may be a
+ * single transaction, so nothing is forecast for it.
+ */
+const minForecastBytes = 16 * 2 ** 20;
 
 /** Declares the findings about the WAL that replication slots retain and the disk space that remains. */
 export function declareSlotFindings<S>(topology: PostgresTopology<S>, getServers: ServerSelector<S>) {
@@ -112,6 +117,7 @@ function detectWalFillingDisk(
   server: PostgresqlServer,
   slot: ReplicationSlot,
 ): ConfirmedOrSuspectedProblem | null {
+  if ((slot.retainedBytes ?? 0) < minForecastBytes) return null;
   const diskForecast = forecastDiskFull(server, slot);
   const undetermined = detectUnboundedSlotGrowth(server, slot);
   const detection = {

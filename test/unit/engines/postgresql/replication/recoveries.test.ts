@@ -566,6 +566,18 @@ describe("an inactive replication slot that keeps growing", () => {
     expect(timeLeft(withSlot({ walStatus: "lost" }))).toMatchObject({ reason: { code: "postgresql/slot-is-lost" } });
   });
 
+  it("is not reported until it retains a whole WAL segment", () => {
+    const growingTo = (retainedBytes, members) => {
+      const snapshot = withSlot({ retainedBytes }, members);
+      const slotGrowth = new Map([["abandoned", 1_000_000]]);
+      return { ...snapshot, servers: snapshot.servers.map((server) => ({ ...server, slotGrowth })) };
+    };
+    for (const members of [filling, closed]) {
+      expect(sightings(growingTo(2 ** 24, members))).toHaveLength(1);
+      expect(sightings(growingTo(400_000, members))).toEqual([]);
+    }
+  });
+
   it("is reported as unconfirmed if the free disk space is unknown, unless it will reach its limit first", () => {
     expect(sightings(withSlot({}, closed))).toMatchObject([
       { subject: { object: "abandoned" }, unconfirmedReason: reason },
