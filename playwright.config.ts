@@ -1,6 +1,9 @@
 import { defineConfig } from "@playwright/test";
 import { findLabSpecs } from "./tools/setup/test-files";
 
+// Playwright forces colours on its workers, which load this file too. The programs that a test starts must not inherit that.
+delete process.env.FORCE_COLOR;
+
 const labSpecs = findLabSpecs().map((file) => `**/${file}`);
 
 export default defineConfig({

@@ -26,8 +26,7 @@ async function useSite(recipe: string, use: (site: Site) => Promise<void>): Prom
   const runCli: Site["runCli"] = (...args) =>
     new Promise((resolve) => {
       const all = ["out/main/cli.cjs", ...args, "--data", directory, "--ssh-config", lab.sshConfigPath];
-      // Playwright asks its workers for colours.
-      execFile(process.execPath, all, { env: { ...process.env, FORCE_COLOR: "0" } }, (error, stdout, stderr) =>
+      execFile(process.execPath, all, (error, stdout, stderr) =>
         resolve({ code: Number(error?.code ?? 0), out: stdout === "" ? stderr : stdout }),
       );
     });
