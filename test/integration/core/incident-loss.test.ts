@@ -31,17 +31,21 @@ it("counts what a promotion by hand lost, recommends a way back that works, and 
   });
   skip(!lab.hasRewind, "this PostgreSQL build has no pg_rewind or pg_waldump");
   const { clusterId } = await core.add("keel-1", "postgresql", "orders");
-  const pollLevel = () => expect.poll(async () => (await core.read(clusterId)).level, { timeout: 60_000 });
+  const listCritical = async () =>
+    (await core.read(clusterId)).findings.filter(({ level }) => level === "critical").map(({ code }) => code);
+  const pollCritical = () => expect.poll(listCritical, { timeout: 60_000 });
   await core.read(clusterId);
   for (const standby of ["keel-2", "keel-3"]) lab.kill(standby);
   for (const table of ["a", "b", "c"]) await lab.psql("keel-1", `CREATE TABLE lost_${table} ()`);
+  // Otherwise it would be chance whether a routine poll sees these writes, and so whether their loss becomes a finding.
+  await core.read(clusterId);
   const [{ data_directory: dataDirectory }] = await lab.psql("keel-1", "SHOW data_directory");
   await lab.killPrimary();
   putUnusedSegmentFirst(`${dataDirectory}/pg_wal`);
   await lab.start("keel-2");
-  await pollLevel().toBe("critical");
+  await pollCritical().toEqual(["postgresql/NoPrimary"]);
   await lab.psql("keel-2", "SELECT pg_promote()");
-  await pollLevel().toBe("degraded");
+  await pollCritical().toEqual(["problem/DataLost"]);
 
   const { incidents } = await core.ask("incidents:list", { clusterId, fromMs: 0 });
   expect(incidents).toMatchObject([{ state: "resolved", actedMs: null }]);
